@@ -81,6 +81,7 @@ std::vector<Command> watch_commands();
 std::vector<Command> token_commands();
 std::vector<Command> grant_commands();
 std::vector<Command> service_commands();
+std::vector<Command> nat_commands();
 std::vector<Command> plan_commands();
 
 // ---- what they share ----

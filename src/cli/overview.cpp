@@ -29,6 +29,7 @@ constexpr OverviewRow overview_groups[] = {
     {"allocation", "Show and edit the record of an allocated address"},
     {"reservation", "Exclude address ranges from automatic allocation"},
     {"vlan", "Manage VLANs"},
+    {"nat", "List NAT mappings"},
     {"vrf", "Manage VRFs, which are separate address spaces"},
     {"site", "Manage sites"},
     {"label", "Manage tenants, roles, VLAN groups and tags"},

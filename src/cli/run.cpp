@@ -108,7 +108,7 @@ CommandTable make_table(const Hooks& hooks) {
         report_commands(),    history_commands(),     observation_commands(), adopt_commands(),
         field_commands(),     transaction_commands(), import_commands(),      export_commands(),
         backup_commands(),    cluster_commands(),     watch_commands(),       token_commands(),
-        grant_commands(),     service_commands()})
+        grant_commands(),     service_commands(),     nat_commands()})
     table.own.insert(table.own.end(), commands.begin(), commands.end());
   for (const auto commands : hooks.further_commands)
     for (Command& command : commands()) table.own.push_back(std::move(command));

@@ -54,7 +54,16 @@ ipam_sources = files(
   'rules/networks/model_layout.cpp', 'rules/networks/copied_values.cpp',
   'rules/networks/copy_decisions.cpp', 'rules/addresses/earlier_pools.cpp',
   'rules/addresses/vacating.cpp', 'rules/addresses/vacated_texts.cpp',
-  'rules/addresses/pool_peaks.cpp')
+  'rules/addresses/pool_peaks.cpp',
+  'rules/addresses/computed_moves.cpp',
+  'rules/addresses/moved_details.cpp',
+  'rules/addresses/twins.cpp',
+  'rules/addresses/nat_rules.cpp',
+  'index/lookups/nat_index.cpp',
+  'model/addresses/nat.cpp',
+  'rules/addresses/twin_decisions.cpp',
+  'rules/imports/row_updates.cpp',
+  'rules/networks/former_networks.cpp')
 # These sources instantiate the large variants, which an edit of another source should not repeat.
 ipam_variant_sources = files(
   'model/change.cpp', 'model/command.cpp', 'model/command_header.cpp',
@@ -67,6 +76,7 @@ ipam_machine_sources = files(
   'keys/key_store.cpp', 'rules/upkeep/clock_decisions.cpp', 'rules/limits.cpp', 'state_machine.cpp',
   'grant_warnings.cpp',
   'subnet_warnings.cpp',
+  'twin_warnings.cpp',
   'write_warnings.cpp')
 ipam = declare_dependency(dependencies: [base, absl_btree], link_with: [ipam_lib,
   static_library('ipam_machine', ipam_machine_sources, dependencies: [busy, base])])

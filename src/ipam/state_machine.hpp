@@ -20,11 +20,13 @@ class Catalog;  // catalog.hpp
 class FindingIndex;  // finding_index.hpp
 class GrantTable;  // grant_table.hpp
 class Permissions;  // permissions.hpp
+class NatIndex;  // nat_index.hpp
 struct PartUse;  // occupancy.hpp
 class RecentChanges;  // recent_changes.hpp
 struct SightingContext;  // sighting_rules.hpp
 class Superseded;  // superseded.hpp
 class TextIndex;  // text_index.hpp
+class TwinSearch;  // twins.hpp
 class UsageIndex;  // usage_index.hpp
 
 class StateMachine {
@@ -63,6 +65,12 @@ class StateMachine {
   // is not known of a network that was loaded. REQUIRES: as above.
   bool has_kept_context(const Network& network) const;
   std::optional<Allocation> allocation(AllocationId id) const;  // active ones only
+  // Returns the active allocation of the host that began with `first`.
+  std::optional<Allocation> allocation_of_host(AllocationId first) const;
+  // Returns a search that is valid until the next command.
+  TwinSearch twins() const;
+  // Applies check_computed_moves(), for the command versions whose decisions do not.
+  Checked check_computed_moves(const Transaction& transaction) const;
   const Reservation* reservation(ReservationId id) const;
   // True where the id was once handed out, whether or not it is active.
   bool allocation_existed(AllocationId id) const;
@@ -167,6 +175,7 @@ class StateMachine {
   SightingContext sighting_context(NetworkId id, const Address& address, Revision began_at) const;
   PoolUse pool_use(NetworkId id) const;
 
+  const NatIndex& nat() const;
   // The VLANs and labels, and the indexes of tags and documented metadata keys.
   const Catalog& catalog() const;
 

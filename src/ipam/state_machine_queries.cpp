@@ -4,7 +4,10 @@
 #include "base/assert.hpp"
 #include "ipam/index/free_blocks.hpp"
 #include "ipam/index/occupancy.hpp"
+#include "ipam/model/addresses/sighting_rules.hpp"
+#include "ipam/rules/addresses/computed_moves.hpp"
 #include "ipam/rules/addresses/taking.hpp"
+#include "ipam/rules/addresses/twins.hpp"
 #include "ipam/rules/decision.hpp"
 #include "ipam/model/addresses/sighting_rules.hpp"
 #include "ipam/state_machine_implementation.hpp"
@@ -146,12 +149,25 @@ std::string StateMachine::states_of_addresses(NetworkId id, U128 first, U128 las
   return ipam::states_of_addresses(plan, *plan.network(id), first, last);
 }
 
+std::optional<Allocation> StateMachine::allocation_of_host(AllocationId first) const {
+  const PackedAllocation found = implementation_->plan.allocation_of_host(first);
+  return found ? std::optional(found.unpacked()) : std::nullopt;
+}
+
+const NatIndex& StateMachine::nat() const { return implementation_->plan.nat(); }
+
+TwinSearch StateMachine::twins() const { return TwinSearch(implementation_->plan); }
+
+Checked StateMachine::check_computed_moves(const Transaction& transaction) const {
+  return ipam::check_computed_moves(implementation_->plan, transaction);
+}
+
 std::vector<Address> StateMachine::free_addresses(NetworkId id, std::size_t limit) const {
   const NetworkState* state = implementation_->plan.network(id);
   ASSERT(state != nullptr);
   const Address& base = state->network.prefix.base;
   std::vector<Address> found;
-  const AddressSet& free = implementation_->plan.allocatable(*state);
+  const AddressSet& free = implementation_->plan.unnamed(*state);
   while (found.size() < limit && found.size() < free.free_count())
     found.push_back({base.family, free.kth_free(base.value, found.size())});
   return found;

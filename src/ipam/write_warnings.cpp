@@ -19,6 +19,7 @@
 #include "ipam/release_warnings.hpp"
 #include "ipam/rules/addresses/vacated_texts.hpp"
 #include "ipam/subnet_warnings.hpp"
+#include "ipam/twin_warnings.hpp"
 
 namespace ipam {
 
@@ -65,6 +66,8 @@ struct BeforeWrite {
   std::vector<PoolClients> pool_clients = {};
   std::vector<std::pair<Prefix, Reservation>> covered_reservations = {};  // by new subnets
   std::size_t observations_read = 0;
+  std::vector<TwinPair> twins = {};
+  bool shares_vlans = false;  // The request asks for new networks in the VLANs of old ones.
 };
 
 namespace {
@@ -161,6 +164,7 @@ struct OperationNotes {
   void operator()(const CreateNetwork& command) const {
     const Vrf* const vrf = state.vrf(command.vrf);
     if (vrf == nullptr) return;
+    if (command.like && command.like->keeps_vlans) before.shares_vlans = true;
     note_hosts_in(vrf->id, command.prefix);
     for (Reservation& range : reservations_under(state, vrf->id, command.prefix))
       before.covered_reservations.emplace_back(command.prefix, std::move(range));
@@ -317,7 +321,7 @@ class WriteReview {
 
   // `merged` is the label that remains after a merge, or nullptr.
   void judge(const std::vector<Change>& changes, const Label* merged) {
-    check_shared_vlans(changes, merged);
+    if (!before_.shares_vlans) check_shared_vlans(changes, merged);
     if (before_.checks_only_vlans) return;
     std::set<AllocationId> hosts;
     std::set<ReservationId> ranges;
@@ -759,8 +763,10 @@ std::shared_ptr<const BeforeWrite> note_before_write(const StateMachine& state,
                                                      CommandVersion version) {
   const bool is_reviewed =
       std::visit([](const auto& body) { return may_cause_warning(body); }, command.body);
-  if (!is_reviewed && !fills_vlans(command.body)) return nullptr;
+  std::vector<TwinPair> twins = note_twins(state, command.body);
+  if (!is_reviewed && !fills_vlans(command.body) && twins.empty()) return nullptr;
   const auto before = std::make_shared<BeforeWrite>();
+  before->twins = std::move(twins);
   before->checks_only_vlans = !is_reviewed;
   before->counters = state.counters();
   before->is_nesting_decided = rules_of(version).nesting_is_decided;
@@ -779,6 +785,7 @@ void add_write_warnings(const BeforeWrite& before, const StateMachine& state,
                         std::vector<Warning>& warnings) {
   if (const auto* const grant = std::get_if<Grant>(&outcome))
     return add_grant_warnings(state, *grant, warnings);
+  add_twin_warnings(before.twins, state, warnings);
   WriteReview review(before, state, outcome);
   review.judge(changes, std::get_if<Label>(&outcome));
   review.add_to(warnings);

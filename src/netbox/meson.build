@@ -19,6 +19,7 @@ netbox_sources = files(
   'addresses/reads.cpp',
   'addresses/vrf_writes.cpp',
   'addresses/writes.cpp',
+  'core/nat_fields.cpp',
   'catalog/catalog_display.cpp',
   'catalog/catalog_filters.cpp',
   'catalog/catalog_form.cpp',

@@ -15,6 +15,7 @@ page_files = files(
   '../../web/addresses/paste.js',
   '../../web/addresses/sheet-related.js',
   '../../web/addresses/sheet.js',
+  '../../web/addresses/twins.js',
   '../../web/core/addresses.js',
   '../../web/core/api.js',
   '../../web/core/cards.js',

@@ -37,6 +37,8 @@ transfer_sources = files(
   'export/zone_record.cpp',
   'documents/document_reader.cpp',
   'documents/netbox_reader.cpp',
+  'documents/netbox_nat.cpp',
+  'rows/nat_rows.cpp',
   'documents/netbox_records.cpp',
   'documents/netbox_values.cpp',
   'documents/source_fields.cpp',

@@ -7,6 +7,7 @@ fuzzers = [
   ['api_request', [api, netbox]],
   ['filter', [api]],
   ['cidr', [ipam]],
+  ['nat', [ipam]],
   ['transfer', [transfer, syncer_dhcp]],
   ['workbook', [transfer]],
   ['source_fields', [transfer]],

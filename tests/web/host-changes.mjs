@@ -55,7 +55,7 @@ await flow('a host keeps its history and its open form through a move and an und
       'moved it from 10.40.1.6 to 10.40.1.66', 'changed the owner');
   check(await panel.getByRole('region', {name: 'Previous holders'}).count() === 0,
       'the host is its own previous holder');
-  await panel.getByRole('link', {name: 'Show all changes'}).click();
+  await panel.getByRole('link', {name: 'Show the changes of printer'}).click();
   const rows = page.getByRole('table', {name: 'Changes'}).getByRole('row');
   await rows.filter({hasText: 'Allocated 10.40.1.6 in'}).waitFor();
   const move = rows.filter({hasText: 'Moved printer from 10.40.1.6 to 10.40.1.66'});

@@ -55,7 +55,7 @@ const nouns = new Map([['vrf', 'VRF'], ['network', 'network'], ['ip', 'address']
 const isMain = (/** @type {{name: string}} */ {name}) =>
   /^(network_split|network_merged|label_updated)$/.test(name);
 
-/** @typedef {Api.HistoryItem & {isRename?: boolean}} Item */
+/** @typedef {Api.HistoryItem & {isRename?: boolean, movedBack?: Api.HistoryItem[]}} Item */
 
 /**
  * Limits a query to the VRF and the time in view. One object has its complete history in any VRF.
@@ -153,8 +153,31 @@ const sumOf = (/** @type {{count: number}[]} */ actions) =>
 const changesIn = (item) => sumOf(objectActions(item)) -
   Math.min(Number(item.moves ?? 0), Number(item.actions?.ip_allocated ?? 0));
 
+/**
+ * Returns the release and the allocation of a host that an undo has moved back, if there is one.
+ * @param {Item['revision']} revision
+ */
+async function readMoveBack(revision) {
+  /** @type {Api.HistoryItem[][]} */
+  const [ended, made] = await Promise.all(['ip_released', 'ip_allocated'].map(
+    async (action) => (await read('history', {revision, action, limit: 100})).data));
+  for (const reached of made) {
+    const left = ended.find((one) => (one.host_id ?? one.resource) === reached.host_id);
+    if (left) return [left, reached];
+  }
+  return undefined;
+}
+
 /** Describes a move, or returns null. A filter may have left only one of its two entries. */
 function moveSummary(/** @type {Item} */ item) {
+  if (item.movedBack) {
+    const [left, reached] = item.movedBack;
+    const count = Number(item.actions?.ip_allocated);
+    const holder = reached.hostname ?? (count > 1 ? 'one' : 'a host');
+    return [`Moved ${count > 1 ? `${counted(count, 'host')} back, including ${holder}` :
+      `${holder} back`} from `, make('span', {class: 'mono'}, left.name), ' to ',
+    objectLink(reached)];
+  }
   const {predecessor: from = item, successor: to = item, changes, details = ''} = item;
   if ((item.predecessor ?? item.successor)?.cause !== 'move') return null;
   const holder = item.successor ? movedHolder(details) : ['hostname', 'name'].map(
@@ -201,6 +224,8 @@ function summary(/** @type {Item} */ item, isBrief = false) {
  */
 async function withMainEntry(item, query) {
   const {actions, revision, changes} = item;
+  if (actions?.write_undone && actions.ip_allocated && actions.ip_allocated === actions.ip_released)
+    return {...item, movedBack: await readMoveBack(revision)};
   if (actions?.write_undone || item.moves) return item;
   // A filter can hide the entry of a renamed label, and leave those of the objects that use it.
   if (objectActions(item).every(({verb}) => verb === 'updated') && (actions?.label_updated ||

@@ -3,7 +3,7 @@
 import {formatAddress, lastOf, parseAddress, parsePrefix, usableRange} from '../core/addresses.js';
 import {Refusal, Unconfirmed, isPast, missingRole, permissionIn, read, reload, screenOf, withQuery,
   write} from '../core/api.js';
-import {requiredBuiltIns} from '../core/custom-fields.js';
+import {customField, requiredBuiltIns} from '../core/custom-fields.js';
 import {duration, fill, hostName, localTime, make, networkName, vacatedCause}
   from '../core/elements.js';
 import {unitOf} from '../networks/capacity.js';
@@ -15,6 +15,8 @@ const [{Objection, ask, dryRunWarnings, form, reviewedWrite, withoutWarnings}, {
 const {addressChoice, bodyOf, fullAddress, halves, invalid, labelField, more, patchOf, readOptional,
   tagsField, textField, withMetadata} = await screenOf('forms/fields');
 const {silently} = await screenOf('forms/placement');
+const {dualStackFields, editWholeHost, releaseWholeHost, wholeHostFields} =
+  await screenOf('addresses/twins');
 
 /**
  * @typedef {import('../forms/dialogs.js').Field} Field
@@ -119,6 +121,9 @@ const macField = {name: 'mac', label: 'MAC address', isMono: true,
   hint: 'Example: 00:00:5e:00:53:01',
   isExempt: (/** @type {Values} */ {count}) => Number(count) > 1, // A block cannot have one.
   of: (/** @type {Api.Allocation} */ one) => one.metadata?.mac ?? ''};
+const natField = {name: 'metadata.nat', label: 'NAT', isMono: true,
+  hint: 'The outside address. Example: 203.0.113.10 or tcp/203.0.113.11:443:8443',
+  of: (/** @type {Api.Allocation} */ one) => one.metadata?.nat ?? ''};
 
 /**
  * Returns the fields under "More options". Short attributes come before long ones.
@@ -127,6 +132,7 @@ const macField = {name: 'mac', label: 'MAC address', isMono: true,
 const furtherFields = (...own) => more([
   ...halves(...attributes.filter(({type}) => type !== 'lines'), tagsField(), ...own,
       labelField('role'), {...labelField('tenant'), hint: 'The default is that of the network.'}),
+  ...(customField('allocation', 'nat') ? [] : [natField]),
   ...attributes.filter(({type}) => type === 'lines')]);
 
 /** @param {Field[]} address @param {Field[]} own */
@@ -153,7 +159,7 @@ async function makeAllocation(network, {hostname, ...values}, once, recorded) {
   // invalid one. Otherwise, hostOf() stores an invalid hostname as the display name.
   const body = bodyOf({...values, ...(values.name ? {hostname} : hostOf(hostname)),
     network_id: network.id}, 'allocation');
-  Object.assign(body, overridesOf(body, once.accepted));
+  Object.assign(body, overridesOf(body, once.accepted), body.dual_stack && {dual_stack: true});
   try {
     await checkGateway(network, body, once, recorded);
     return (await reviewedWrite('POST', 'allocations', body, once)).data;
@@ -167,7 +173,8 @@ async function makeAllocation(network, {hostname, ...values}, once, recorded) {
 }
 
 const allocated = (/** @type {Api.Allocation} */ one) =>
-  `Allocated ${rangeText(one.ip, one.end_ip)}${hostName(one) && ` to ${hostName(one)}`}.`;
+  `Allocated ${rangeText(one.ip, one.end_ip)}${one.twin ? ` and ${one.twin.ip}` : ''}` +
+  `${hostName(one) && ` to ${hostName(one)}`}.`;
 
 /**
  * Returns the request fields that allocate exactly the addresses that the web UI has proposed.
@@ -220,6 +227,7 @@ export function allocate(network, ip, seen, last) {
     isMono: true, value: ip || proposed, hint: (values) => (proposed && values.ip === proposed ?
       'This is the next free address.' : 'Leave empty for the next free address.')}],
   {name: 'count', label: 'Block size', type: 'number', hint: 'The number of adjacent addresses.'});
+  fields.splice(fields.findIndex(({isMore}) => isMore), 0, ...dualStackFields(network));
   const offer = last && {label: `Use the values of ${hostName(last) || 'the last holder'}`,
     values: Object.fromEntries(fields.map(({name, of}) => [name, of?.(last) ?? '']))};
   return ask('Allocate an address', 'Allocate', fields, act, {said: allocated, derive,
@@ -253,9 +261,10 @@ const endsEarlier = ({expires_at: after}, {expires_at: before}) =>
  * Returns the form that edits an allocation in the panel.
  * @param {import('../forms/dialogs.js').Version} version
  * @param {(result: Api.Allocation | null) => void} done
+ * @param {Api.Allocation[]} [twins]
  */
-export const allocationForm = (version, done) =>
-  form({button: 'Save', done, ...allocationEdit(version)});
+export const allocationForm = (version, done, twins = []) =>
+  form({button: 'Save', done, ...allocationEdit(version, twins)});
 
 /** Opens the same form as a dialog. @param {import('../forms/dialogs.js').Version} version */
 export function editAllocation(version) {
@@ -265,11 +274,12 @@ export function editAllocation(version) {
 
 /**
  * @param {import('../forms/dialogs.js').Version} version the allocation that is being edited
+ * @param {Api.Allocation[]} [twins]
  * @returns {import('../forms/dialogs.js').Options<Api.Allocation> &
  *   {fields: import('../forms/dialogs.js').Field[],
  *   act: (values: Record<string, string>, once: Once) => Promise<Api.Allocation>}}
  */
-function allocationEdit(version) {
+function allocationEdit(version, twins = []) {
   // After a conflict, `version` can be that of the host's new allocation.
   const path = () => `allocations/${version.data.id}`;
   const current = async () => await followHost(version.data.id) ?? read(path());
@@ -281,17 +291,19 @@ function allocationEdit(version) {
     return explain(error, false);
   };
   const fields = withMetadata([textField('hostname', 'Hostname'), nameField, macField,
-    textField('description', 'Description'),
+    textField('description', 'Description'), ...wholeHostFields('change', twins),
     ...furtherFields({name: 'expires_at', label: 'Lease ends', type: 'datetime-local',
       of: (one) => (one.expires_at ? localTime(one.expires_at).slice(0, 16) : '')}),
   ], 'allocation', version.data);
   let isOnlyLease = false;
   return {fields, version, current,
     isFinal: (one) => isOnlyLease && !endsEarlier(one, version.data),
-    said: (one) => `Saved ${one.ip}.`, act: async (values, once) => {
+    said: (one) => `Saved ${one.ip}.`, act: async ({whole = 'on', ...values}, once) => {
       const body = patchOf(values, version.data, fields);
       isOnlyLease = Object.keys(body).join() === 'expires_at';
       Object.assign(body, overridesOf(body, once.accepted));
+      if (whole && twins.length > 0)
+        return editWholeHost(version.data, twins, body, once).catch(failed);
       return (await reviewedWrite('PATCH', path(), body, once).catch(failed)).data;
     }};
 }
@@ -312,25 +324,31 @@ export async function quarantinesOf(allocations) {
   return periods;
 }
 
-/** @param {Api.Allocation} allocation @param {Api.Network | null} network */
-export function release(allocation, network) {
+/**
+ * @param {Api.Allocation} allocation
+ * @param {Api.Network | null} network
+ * @param {Api.Allocation[]} [twins]
+ */
+export function release(allocation, network, twins = []) {
   const seconds = network?.quarantine_seconds;
   const {id, ip, end_ip: end, description, owner} = allocation;
   const holder = hostName(allocation) || description || owner;
+  const text = `Release ${end ? rangeText(ip, end) : 'this address'}` +
+    `${holder ? ` from ${holder}` : ''}? ${seconds ?
+      `A quarantine of ${duration(seconds)} follows.` : 'No quarantine follows.'}`;
+  if (twins.length > 0) return releaseWholeHost(allocation, twins, text);
   return confirmChange(`Release ${ip}`, 'Release', `allocations/${id}`, allocation,
-      {text: `Release ${end ? rangeText(ip, end) : 'this address'}` +
-        `${holder ? ` from ${holder}` : ''}? ${seconds ?
-          `A quarantine of ${duration(seconds)} follows.` : 'No quarantine follows.'}`,
-      requestOf: () => ['POST', `allocations/${id}/release`],
+    {text, requestOf: () => ['POST', `allocations/${id}/release`],
       said: () => `Released ${rangeText(ip, end)}.`});
 }
 
 /**
  * @param {Api.Allocation} allocation
  * @param {{cidr: string, vrf: string}} network
+ * @param {Api.Allocation[]} [twins]
  */
-export const move = async (allocation, network) =>
-  (await screenOf('addresses/move')).moveHosts([allocation], network);
+export const move = async (allocation, network, twins = []) =>
+  (await screenOf('addresses/move')).moveHosts([allocation], network, undefined, twins);
 
 /**
  * Returns the duration to suggest for renewing a lease that ends at `end`. It is a round number of

@@ -9,6 +9,8 @@ const [{ask, reviewedWrite, warningLines}, {blockOf, fullAddress, invalid, readO
   screenOf('addresses/address-forms'), screenOf('table/bulk'),
   screenOf('addresses/gateway-offer'), screenOf('table/previewed')]);
 
+const {wholeHostFields} = await screenOf('addresses/twins');
+
 const suggestionsMax = 200;
 
 /**
@@ -22,14 +24,15 @@ const suggestionsMax = 200;
  * @param {Source} source
  * @param {number} count of hosts
  */
-async function destinationOf({to, keep}, {cidr, vrf}, count) {
+async function destinationOf({to, keep, whole}, {cidr, vrf}, count) {
+  const scope = whole ? {whole_host: true} : {};
   const block = blockOf(to);
   if (block) {
     const target = formatPrefix(block);
     const [network] = (await read('networks', {vrf, cidr: target})).data;
     if (!network) throw invalid(`There is no network ${target} in VRF ${vrf}.`);
     return {cidr: target, network, isRandom: !keep && network.strategy === 'random',
-      fields: {network_id: network.id, ...(keep && {keep_offset: true})}};
+      fields: {network_id: network.id, ...scope, ...(keep && {keep_offset: true})}};
   }
   if (count > 1) throw invalid(`"${to}" is not a network. Enter a CIDR such as ${cidr}.`);
   const typed = fullAddress(to, cidr);
@@ -37,7 +40,7 @@ async function destinationOf({to, keep}, {cidr, vrf}, count) {
   /** @type {Api.AddressInfo} */
   const {ip, network} = (await read(`addresses/${typed}`, {vrf})).data;
   if (!network) throw invalid(`No network in VRF ${vrf} contains ${ip}.`);
-  return {cidr: network.cidr, fields: {network_id: network.id, ip}};
+  return {cidr: network.cidr, fields: {network_id: network.id, ip, ...scope}};
 }
 
 /** Suggests the networks of the same address family that can have hosts. @param {Source} source */
@@ -55,10 +58,11 @@ function networksNear({cidr, vrf}) {
  * @param {Source} [given] the network that supplies the VRF and completes short addresses. The
  *   default, also for a list of all addresses, is the network of the first host.
  * @param {string} [filter] of the hosts' table
+ * @param {Api.Allocation[]} [twins] the other addresses of a single host
  * @returns {Promise<{ip: string, cidr: string} | null>} the first host's new address and network.
  *   `ip` is empty if the response was lost.
  */
-export async function moveHosts(selected, given, filter) {
+export async function moveHosts(selected, given, filter, twins = []) {
   const previewed = await Previewed.of('allocation', selected, filter);
   if (!previewed) return null;
   const hosts = /** @type {Api.Allocation[]} */ (previewed.objects);
@@ -103,6 +107,8 @@ export async function moveHosts(selected, given, filter) {
   };
 
   let shown = {values: '', ips: ''};
+  // The write must list the twins that the preview has shown, like the selected hosts.
+  let timesOfTwins = {};
   const ipsOf = (/** @type {{new_ip?: string}[]} */ rows) => rows.map((one) => one.new_ip).join();
 
   const preview = async (/** @type {Values} */ values) => {
@@ -115,13 +121,17 @@ export async function moveHosts(selected, given, filter) {
       const {fields, network, isRandom} = await destinationOf(values, source, hosts.length);
       const trial = await dryRun(fields);
       [rows, warnings] = [trial.data.objects, warningLines(trial.warnings, trial.warningReasons)];
+      timesOfTwins = Object.fromEntries(trial.data.objects
+        .filter((/** @type {{id: string}} */ {id}) => twins.some((twin) => twin.id === id))
+        .map((/** @type {{id: string, updated_at: string}} */ one) => [one.id, one.updated_at]));
       if (isRandom) rows = rows.map((one) => ({...one, new_ip: 'random'}));
       else shown = {values: JSON.stringify(values), ips: ipsOf(rows)};
       if (network && !values.keep)
         offer = await gatewayOffer(network, rows.map((one) => one.new_ip));
     }
     const names =
-      new Map(previewed.objects.map((one) => [one.id, hostName(one) || one.description]));
+      new Map([...previewed.objects, ...twins].map((one) =>
+        [one.id, hostName(one) || one.description]));
     const table = previewTable('Hosts that will move', ['Host', 'Address', 'New address'],
         rows.map(({id, title, new_ip: ip}) => [names.get(id), make('span', {class: 'mono'}, title),
           ip && make('b', {class: 'mono'}, `→ ${ip}`)]));
@@ -135,12 +145,14 @@ export async function moveHosts(selected, given, filter) {
         'Enter a CIDR. The hosts get its next free addresses.'},
     ...(isOne ? [] : [{name: 'keep', type: 'checkbox',
       label: 'Keep the host part of each address, so that .77 stays .77'}]),
+    ...wholeHostFields('move', twins),
   ], (values, once) => previewed.confirm(once, async (objects) => {
     const {cidr, fields, network} = await destinationOf(values, source, hosts.length);
     if ('ip' in fields && fields.ip === hosts[0].ip)
       throw invalid(`${fields.ip} is the current address. Enter another one.`);
+    const listed = values.whole && {previewed: {...previewed.times, ...timesOfTwins}};
     const {data} = await reviewedWrite('POST', 'bulk',
-        {op, ...objects, ...fields, ...(once.accepted.has('force') && {force: true})}, once)
+      {op, ...objects, ...listed, ...fields, ...(once.accepted.has('force') && {force: true})}, once)
         .catch(async (error) => {
           if (error.problem?.can_force && 'keep_offset' in fields)
             error.message = (await obstaclesOf(Object.keys(previewed.times), fields))

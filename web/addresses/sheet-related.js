@@ -49,7 +49,8 @@ async function readOthers(vrf, allocation) {
       .filter((one) => one.id !== id).slice(0, othersMax);
 }
 
-/** @typedef {Api.HistoryItem & {isElsewhere?: boolean, formerAddress?: string}} Change */
+/** @typedef {Api.HistoryItem & {isElsewhere?: boolean, formerAddress?: string,
+ *   otherHost?: string}} Change */
 
 /**
  * Leaves one entry of a move or an undo, which is the one that creates the host's new allocation.
@@ -85,11 +86,17 @@ async function readChanges(vrf, {ip, allocation, history}) {
     one.resource === host.id && one.action === 'ip_allocated' && !(allocation && one.predecessor));
   /** @type {Change[]} */
   const own = isAllHere ? [] :
-    await listOf(read('history', {resource: host.id, host: allocation ? 'true' : '', ...query}));
+    await listOf(read('history', {resource: host.id, host: allocation ? 'true' : '', ...query}))
+      .then((list) => list.filter(({name = ip}) => name.includes(':') === ip.includes(':')));
+  // Hosts that moved before they had a host_id are connected only by their history.
+  const isOfOtherHost = (/** @type {Change} */ one) => host && one.kind === 'allocation' &&
+    (one.host_id ?? one.resource) !== (host.host_id ?? host.id) &&
+    !own.some(({resource}) => resource === one.resource);
   const all = [...here, ...own.filter(({event_id: id}) => !here.some((one) => one.event_id === id))
       .map((one) => ({...one, isElsewhere: true}))];
   return withOneLineEach(all, own).sort((a, b) => Number(b.revision) - Number(a.revision))
-      .slice(0, changesMax);
+      .slice(0, changesMax)
+    .map((one) => (isOfOtherHost(one) ? {...one, otherHost: one.hostname ?? 'another host'} : one));
 }
 
 /** Returns the earlier allocations of the address that belong to other hosts. */
@@ -167,19 +174,22 @@ function synchronizers(vrf, {hostname, mac}) {
  * Describes a change in a short phrase. It omits the address, because the panel already shows it.
  * @param {Change} item
  */
-function phraseOf({action, kind, name, changes, predecessor, successor, formerAddress}) {
-  const from = predecessor?.cause === 'move' ? predecessor.name : formerAddress;
-  if (from) return `moved it from ${from} to ${name}`;
-  if (predecessor) return predecessor.cause === 'move' ? `moved it to ${name}` : 'restored it';
-  if (successor) return `moved it from ${name} to ${successor.name ?? 'another address'}`;
+function phraseOf({action, kind, name, changes, predecessor, successor, formerAddress, otherHost}) {
+  const it = otherHost ?? 'it';
+  const isMove = predecessor?.cause === 'move';
+  const from = isMove ? predecessor.name : formerAddress;
+  if (from) return `moved ${it} ${isMove ? '' : 'back '}from ${from} to ${name}`;
+  if (predecessor) return isMove ? `moved ${it} to ${name}` : `restored ${it}`;
+  if (successor) return `moved ${it} from ${name} to ${successor.name ?? 'another address'}`;
   const verb = action.replace(/^[a-z]+_/, '').replaceAll('_', ' ');
   if (kind === 'reservation') return `${verb} a reservation`;
   const fields = (changes ?? []).map(({field}) =>
     (field === 'expires_at' ? 'lease' : attributeName(kind, field)));
+  const owner = kind === 'network' ? name : otherHost;
   if (verb === 'updated' && fields.length > 0)
-    return `changed the ${fields.join(', ')}${kind === 'network' ? ` of ${name}` : ''}`;
-  if (verb === 'expired') return 'ended the lease';
-  return `${verb} ${kind === 'network' ? name : 'it'}`;
+    return `changed the ${fields.join(', ')}${owner ? ` of ${owner}` : ''}`;
+  if (verb === 'expired') return `ended the lease${owner ? ` of ${owner}` : ''}`;
+  return `${verb} ${owner ?? 'it'}`;
 }
 
 /**
@@ -232,8 +242,10 @@ export class Related {
       make('div', {class: 'line'}, make('span', {class: 'cut', title: title || null}, what),
           make('span', {class: 'push quiet small state'}, note));
     const day = (/** @type {string | null} */ time) => (time ? localTime(time).slice(0, 10) : '');
-    const about = changes.some((one) => one.isElsewhere || (allocation && one.predecessor)) ?
-      host.id : ip;
+    const hasMoved = host?.host_id ||
+      changes.some((one) => one.isElsewhere || (allocation && one.predecessor && !one.otherHost));
+    const historyLink = (/** @type {string} */ about, /** @type {string} */ text) =>
+      make('a', {class: 'all', href: linkTo({vrf, view: 'activity', cidr: about})}, text);
     const fresh = make('div', {}, network && settings(ip, network, nameServers),
         section(allocation ? 'Other addresses of this host' : 'The last holder now has',
             others.map((one) => line(addressLink(one.ip, one.vrf), one.vrf !== vrf ?
@@ -247,9 +259,9 @@ export class Related {
         section('Previous holders', holders.map((one) =>
           line(holderName(one),
               `${day(one.allocated_at)} – ${day(one.released_at)}`))),
-        (allocation || history.length > 0 || changes.length > 0 || isPast()) && make('a',
-            {class: 'all', href: linkTo({vrf, view: 'activity', cidr: about})},
-            'Show all changes'));
+        (allocation || history.length > 0 || changes.length > 0 || isPast()) &&
+        historyLink(ip, 'Show all changes'),
+      hasMoved && historyLink(host.id, `Show the changes of ${hostName(host) || 'this host'}`));
     // Unchanged links stay in place, so that they keep the focus.
     if (fresh.textContent !== this.element.textContent) fill(this.element, ...fresh.children);
   }

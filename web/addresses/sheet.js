@@ -6,8 +6,8 @@ import {customField, customFields, fieldEntries, fieldLabel, inheritedFields, is
 import {copy, endAction, fill, hostName, localTime, make, reservationName, tagList, vacatedCause}
   from '../core/elements.js';
 import {go, place} from '../core/place.js';
-import {actionButton, iconButton, leaseLeft, menuButton, networkLink, pairs, siteLink, tenantLink,
-  vrfTag, withLinks} from '../core/widgets.js';
+import {actionButton, addressLink, iconButton, leaseLeft, menuButton, networkLink, pairs, siteLink,
+  tenantLink, vrfTag, withLinks} from '../core/widgets.js';
 
 // All forms are loaded now, in parallel, so that they open even while the server is unavailable.
 const [{Panel}, forms, {Related, holderName}, {unlessKept}, {followHost}] = await Promise.all([
@@ -15,6 +15,8 @@ const [{Panel}, forms, {Related, holderName}, {unlessKept}, {followHost}] = awai
   screenOf('forms/unsaved'), screenOf('core/names'), screenOf('networks/network-forms'),
   screenOf('networks/resize'), screenOf('forms/dialogs'), screenOf('forms/fields'),
   screenOf('map/map-input')]);
+
+const {clearTwinsOf} = await screenOf('addresses/twins');
 
 const day = (/** @type {string | null | undefined} */ time) =>
   (time ? localTime(time).slice(0, 16) : '');
@@ -57,10 +59,34 @@ const vacatedSection = (vrf, {ip, status, network, vacated}, changed) => vacated
   make('section', {class: 'parts', 'aria-label': 'Vacated'},
       pairs([['Vacated', `through ${vacated.last_day}`], ['Cause', vacatedCause(vacated)]]),
       make('p', {class: 'small quiet'}, status === 'vacated' ?
-        'A device may still use this address, so automatic allocation skips it.' :
+      `A ${vacated.cause === 'nat' ? 'firewall rule' : 'device'} may still use this address, so ` +
+      'automatic allocation skips it.' :
         'Until then, automatic allocation skips this address even if nothing else protects it.'),
       actionButton({text: 'End now', needs: 'editor',
         act: async () => await forms.endVacated(network ?? {vrf}, ip) && changed()}));
+
+/** @param {string} ip @param {string} vrf @param {string | null} port */
+const natEnd = (ip, vrf, port) =>
+  make('span', {class: 'mono'}, addressLink(ip, vrf), port && ` port ${port}`);
+
+const natFaults = {unallocated: 'The outside address is not allocated.',
+  shared: 'Another host has the same outside address.', conflict: 'Another entry has this port.',
+  invalid: 'This value is not valid, so it protects nothing.',
+  unchecked: 'You cannot read the VRF of the outside address.'};
+
+/** Returns the section with the NAT entries that have an end here. @param {Api.AddressInfo} data */
+const natSection = ({nat, allocation}) => nat && make('section', {'aria-label': 'NAT'},
+  make('h3', {}, 'NAT'), ...nat.map((one) => {
+    const isInside = one.allocation_id === allocation?.id;
+    const {outside_ip: outside, outside_port: port, inside_port: own, protocol, status} = one;
+    const here = isInside ? own : port;
+    return make('div', {}, !outside ? mono(one.entry) : make('p', {},
+      protocol ? `${protocol.toUpperCase().replace('+', ' and ')} port ${here} ` : 'All ports ',
+      isInside ? 'from ' : 'to ', isInside ? natEnd(outside, one.outside_vrf, port) :
+        natEnd(one.inside_ip, one.vrf, own), !isInside && one.hostname && ` (${one.hostname})`),
+    status !== 'ok' && make('p', {class: `small ${status.startsWith('un') ? 'quiet' : 'warn'}`},
+      natFaults[status]));
+  }));
 
 export class Sheet extends Panel {
   /**
@@ -73,6 +99,8 @@ export class Sheet extends Panel {
     this.allocation = null;
     /** @type {Api.Network | null} */
     this.network = null;
+    /** @type {Api.Allocation[]} */
+    this.twins = [];
     this.ip = '';
     this.isEdited = false;
     /** The role that can change the allocation. @type {import('../core/api.js').Need} */
@@ -126,6 +154,7 @@ export class Sheet extends Panel {
       this.element.focus();
     };
     [this.allocation, this.network] = [data.allocation, data.network];
+    this.twins = clearTwinsOf(data);
     void this.related.show(vrf, data);
     if (this.isEdited) return this.updateHead(data, discovery?.noteOf(data, this.needs, changed));
     const observed = discovery?.sectionOf(data, changed);
@@ -135,7 +164,7 @@ export class Sheet extends Panel {
       this.body.querySelector('.first')?.classList.remove('first'); // Adopting is the main action.
     this.draw(isNew, this.head(data, discovery?.noteOf(data, this.needs, changed)),
         ...(data.allocation ? [this.body, vacated, observed] : [vacated, observed, this.body]),
-        this.related.element);
+      natSection(data), this.related.element);
   }
 
   /**
@@ -188,7 +217,7 @@ export class Sheet extends Panel {
   }
 
   /** @param {Api.Allocation} allocation @param {Api.AddressInfo} data */
-  holder(allocation, {network, reservation}) {
+  holder(allocation, {network, reservation, nat}) {
     const {mac, site, tenant, ...metadata} = allocation.metadata ?? {};
     const text = (/** @type {unknown} */ value) => (value ? withLinks(String(value)) : '');
     /** @type {Record<string, unknown>} */
@@ -213,10 +242,11 @@ export class Sheet extends Panel {
         const value = valueText(field, metadataValue(network ?? {}, field.key));
         return entry(fieldLabel(field), value && `${value} (inherited)`);
       }),
-      ...Object.entries(metadata).filter(([name]) => !customField('allocation', name))
+      ...Object.entries(metadata).filter(([name]) => !customField('allocation', name) &&
+        !(nat && ['nat', 'nat.netbox'].includes(name)))
           .map(([name, value]) => entry(labelOf(name), value)),
       ...networkEntries(network),
-      ['Allocated on', day(allocation.allocated_at)]]));
+      ['Allocated on', day(allocation.first_allocated_at ?? allocation.allocated_at)]]));
   }
 
   /** @param {Api.AddressInfo} data */
@@ -267,7 +297,7 @@ export class Sheet extends Panel {
 
   /** @param {Api.Allocation} allocation @param {Api.Network} network */
   async move(allocation, network) {
-    const moved = await forms.move(allocation, network);
+    const moved = await forms.move(allocation, network, this.twins);
     if (!moved) return;
     go({view: 'net', cidr: moved.cidr, sel: moved.ip});
     await this.actions.changed();
@@ -284,7 +314,7 @@ export class Sheet extends Panel {
       await this.stopEditing();
       if (result && result.ip !== this.ip) location.hash = `#/find/${result.id}`;
       else if (result) await this.actions.changed();
-    });
+    }, this.twins);
     fill(this.body, form);
     const [hostname, name] = form.querySelectorAll('input');
     const first = name.value && !hostname.value ? name : hostname;
@@ -299,7 +329,7 @@ export class Sheet extends Panel {
   }
 
   release = async () => {
-    if (!this.allocation || !await forms.release(this.allocation, this.network)) return;
+    if (!this.allocation || !await forms.release(this.allocation, this.network, this.twins)) return;
     this.isEdited = false;
     await this.actions.changed();
   };

@@ -195,7 +195,8 @@ export const reservationName = ({reason, tags}) =>
   reason || (tags?.includes('dhcp') ? 'DHCP pool' : '');
 
 export const vacatedCause = (/** @type {Api.VacatedRange} */ {cause}) =>
-  ({gateway: 'Former gateway', move: 'Moved host', pool: 'Former DHCP pool'})[cause];
+  ({gateway: 'Former gateway', move: 'Moved host', pool: 'Former DHCP pool',
+    nat: 'Former NAT mapping'})[cause];
 
 /** @param {Api.VacatedRange} range */
 export const vacatedText = (range) => `Vacated through ${range.last_day}: ${vacatedCause(range)}`;

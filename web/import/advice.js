@@ -73,7 +73,11 @@ export function columnQuestion(preview, {column = '', remedy: proposed}) {
  */
 export function warningRemedy(preview, {column, remedy: proposed, earlier_host: host}) {
   // A new tab leaves the preview open.
-  if (host) return Object.assign(earlierHostLink(host), {target: '_blank'});
+  const link = host && Object.assign(earlierHostLink(host), {target: '_blank'});
+  if (host?.can_move)
+    return make('span', {}, link, ' ',
+      remedy(preview, 'Move these hosts', () => (preview.options.moves = true)));
+  if (link) return link;
   if (proposed?.parameter === 'create_subnets')
     return remedy(preview, `Put them into /${proposed.values[0].replace(',', ' and /')} subnets`,
         () => (preview.options.subnets = proposed.values[0]), 'link');

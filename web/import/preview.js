@@ -72,7 +72,8 @@ export class Preview {
     this.file = file;
     this.vrf = vrf;
     this.options =
-      {format: 'auto', encoding: 'UTF-8', conflict: 'skip', clears: false, subnets: ''};
+      {format: 'auto', encoding: 'UTF-8', conflict: 'skip', clears: false, subnets: '',
+        moves: false};
     this.columns = new Columns(() => void this.update());
     this.omissions = new Omissions();
     /** The last report that described the file. @type {Report} */
@@ -133,12 +134,12 @@ export class Preview {
 
   /** @param {import('../core/api.js').Query} more */
   path(more = {}) {
-    const {format, encoding, conflict, clears, subnets} = this.options;
+    const {format, encoding, conflict, clears, subnets, moves} = this.options;
     return withQuery('import', {format, vrf: this.vrf, create_subnets: subnets,
       encoding: encoding === 'UTF-8' ? '' : encoding,
       on_conflict: conflict === 'stop' ? 'fail' : conflict,
       clear_empty: clears && conflict === 'update' ? 'true' : '',
-      omit: this.omissions.values(),
+      move_hosts: moves ? 'true' : '', omit: this.omissions.values(),
       column: this.columns.values(), ...more});
   }
 

@@ -213,13 +213,21 @@ const readList = (path, query, signal) => read(path, query, signal).catch((error
  * @returns {Promise<Suggestion[]>}
  */
 async function traces(text, signal) {
-  const isMac = macPattern.test(text);
-  if (isPast() || (!isMac && !/^[\w.-]+$/.test(text))) return [];
-  /** @type {(vrf: string) => Promise<Api.Allocation[]>} */
-  const formerIn = async (vrf) => (await readList('allocations',
-      {[isMac ? 'mac' : 'hostname']: text, vrf, all: 'true', sort: '-id', limit: tracesMax},
-      signal)).data;
-  const lists = await Promise.all([hasSeveralVrfs() ? formerIn(listedVrf()) : [], formerIn('')]);
+  const digits = macDigits(text).replaceAll(' ', '');
+  const isMac = /^[\da-f]{12}$/.test(digits) && !parseAddress(text);
+  const isName = /^[\w.-]+$/.test(text);
+  if (isPast() || (!isMac && !isName)) return [];
+  const formerWith = (/** @type {object} */ query) =>
+    Promise.all([hasSeveralVrfs() && listedVrf(), ''].map(async (vrf) => (vrf === false ? [] :
+      (await readList('allocations', {...query, vrf, all: 'true', sort: '-id', limit: tracesMax},
+        signal)).data)));
+  // Only the last query cannot use an index.
+  const queries = [isMac && {mac: digits}, isName && {hostname: text},
+    isName && !macPattern.test(text) && {filter: `hostname~${text}*`}];
+  /** @type {Api.Allocation[][]} */
+  let lists = [];
+  for (const query of queries)
+    if (query && lists.flat().length === 0) lists = await formerWith(query);
   const former =
     [...new Map(lists.flat().map((one) => [one.id, one])).values()].slice(0, tracesMax);
   const vrfs = await Promise.all(former.map(({network_id: id}) => (hasSeveralVrfs() ?

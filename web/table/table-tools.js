@@ -318,9 +318,11 @@ function typeOf({id, implicit, kind}) {
  * @param {Stored} object
  */
 function stampOf({id, vid, kind, name, implicit, revision, created_at: created,
-  allocated_at: allocated}) {
+  allocated_at: allocated, updated_at: updated}) {
   if (implicit) return `name:${name}`;
-  return id && !vid && !kind ? `${id}@${revision}/${Date.parse(allocated ?? created ?? '')}` : '';
+  const start = Date.parse(allocated ?? created ?? '');
+  const age = Date.parse(updated ?? '') - start;
+  return id && !vid && !kind ? `${id}@${revision}/${start}${age > 0 ? `+${age}` : ''}` : '';
 }
 
 /**

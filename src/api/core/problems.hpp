@@ -63,6 +63,8 @@ enum class Problem : std::uint8_t {
   custom_field_not_found,
   custom_field_exists,
   too_many_custom_fields,
+  no_twin_network,
+  nat_port_in_use,
   undo_conflict,
   too_many_observations,
   grant_not_found,

@@ -287,6 +287,12 @@ void write_allocation(JsonWriter& json, const ipam::Allocation& allocation) {
   json.end_object();
 }
 
+void write_host_origin(JsonWriter& json, const ipam::Allocation& allocation) {
+  if (!allocation.origin) return;
+  json.id("host_id", allocation.origin->first);
+  json.moment("first_allocated_at", allocation.origin->since);
+}
+
 [[gnu::flatten]] void write_allocation_fields(JsonWriter& json,
                                               const ipam::Allocation& allocation) {
   json.id("id", allocation.id);
@@ -301,6 +307,8 @@ void write_allocation(JsonWriter& json, const ipam::Allocation& allocation) {
   write_tags(json, allocation.tags);
   json.text("status", status_name(allocation.status));
   json.moment("allocated_at", allocation.allocated_at);
+  write_host_origin(json, allocation);
+  if (allocation.updated_at != 0) json.moment("updated_at", allocation.updated_at);
   write_time_or_null(json, "expires_at", allocation.expires_at);
   write_time_or_null(json, "released_at", allocation.released_at);
   json.count("fence", allocation.fence());
@@ -337,6 +345,7 @@ void write_reservation(JsonWriter& json, const ipam::Reservation& reservation) {
   json.id("network_id", reservation.network_id);
   write_table_fields(json, reservation);
   json.moment("created_at", reservation.created_at);
+  if (reservation.updated_at != 0) json.moment("updated_at", reservation.updated_at);
   json.count("revision", reservation.revision.value());
   write_metadata(json, reservation.metadata);
   json.end_object();

@@ -35,6 +35,8 @@ void write_network(JsonWriter& json, const ipam::Network& network,
 // What a write gave: also how many allocations came with it.
 void write_network(JsonWriter& json, const ipam::NetworkView& network);
 void write_networks(JsonWriter& json, const std::vector<ipam::NetworkView>& networks);
+// Writes `host_id` and `first_allocated_at`, unless this is the host's first allocation.
+void write_host_origin(JsonWriter& json, const ipam::Allocation& allocation);
 void write_allocation(JsonWriter& json, const ipam::Allocation& allocation);
 void write_allocation_fields(JsonWriter& json, const ipam::Allocation& allocation);
 void write_allocations(JsonWriter& json, const std::vector<ipam::Allocation>& allocations);

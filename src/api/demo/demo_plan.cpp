@@ -232,6 +232,26 @@ void add_virtual_machines(DemoHosts& hosts) {
   for (int days_ago = 48; days_ago >= 0; --days_ago) add(days_ago, daily_machines[days_ago % 7]);
 }
 
+// One server has a public address of its own, and another gets one port of the firewall's.
+void add_nat_mappings(std::vector<DemoRequest>& requests) {
+  constexpr const char* outside = "203.0.113.0/28";
+  requests.push_back({"/networks",
+                      {{"cidr", outside},
+                       {"gateway", "203.0.113.1"},
+                       {"description", "Internet access"},
+                       {"metadata", {{"site", "London"}}}}});
+  const auto publish = [&](const char* ip, const char* name, const char* host, const char* entry) {
+    requests.push_back({"/allocations", {{"network_id", outside}, {"ip", ip}, {"hostname", name}}});
+    requests.push_back({"/bulk",
+                        {{"op", "allocation.update"},
+                         {"where", {{"hostname", host}, {"within", "10.0.0.0/8"}}},
+                         {"set", {{"metadata", {{"nat", entry}}}}}}});
+  };
+  publish("203.0.113.10", "www.example.com", "web-01.lon.example.com", "203.0.113.10");
+  publish("203.0.113.11", "firewall.lon.example.com", "app-01.lon.example.com",
+          "tcp/203.0.113.11:443:8443");
+}
+
 // Adds requests that imitate a day of work in the office network, so that the demo has a history to
 // show.
 void add_daily_work(std::vector<DemoRequest>& requests) {
@@ -305,6 +325,7 @@ std::vector<DemoRequest> demo_requests() {
   for (DemoRequest& request : requests) request.days_ago = demo_history_days;
   for (auto& [days_ago, operations] : hosts.operations_by_days_ago)
     requests.emplace_back(demo_transaction(std::move(operations))).days_ago = days_ago;
+  add_nat_mappings(requests);
   // The scan also finds a second host on a printer's address, and two hosts that nobody recorded.
   hosts.scanned.push_back({{"ip", "10.10.20.11"}, {"mac", demo_mac(0, 0, 1)}});
   hosts.scanned.push_back({{"ip", "10.10.20.150"}, {"mac", demo_mac(0, 0, 2)}});

@@ -12,6 +12,7 @@
 #include "ipam/gap.hpp"
 #include "ipam/model/records/audit_actions.hpp"
 #include "ipam/model/released_text.hpp"
+#include "ipam/rules/addresses/twins.hpp"
 
 namespace api {
 namespace {
@@ -155,6 +156,20 @@ void write_host_link(JsonWriter& json, const HostLink& link) {
   json.end_object();
 }
 
+// Returns the other addresses of a dual-stack host, of whose allocations at most one is active.
+std::vector<ipam::AllocationId> twins_of_host(const ipam::StateMachine& state, const Caller& caller,
+                                              const std::set<ipam::AllocationId>& allocations) {
+  std::vector<ipam::AllocationId> twins;
+  for (const ipam::AllocationId id : allocations) {
+    const auto host = state.allocation(id);
+    if (!host || caller.network(state, host->network_id) == nullptr) continue;
+    const ipam::WholeHost whole = state.twins().whole_host(*host);
+    for (const ipam::Allocation& one : whole.allocations)
+      if (one.id != id && !whole.is_ambiguous()) twins.push_back(one.id);
+  }
+  return twins;
+}
+
 // A deleted VRF has no name any more.
 void write_history_vrf(JsonWriter& json, const ipam::StateMachine& state, const Caller& caller,
                        const ipam::ObjectChange& change) {
@@ -179,8 +194,13 @@ void write_history_item(JsonWriter& json, const ipam::StateMachine& state, const
   json.text("action", audit.action);
   json.text("resource", audit.resource);
   if (entry.id) json.text("kind", to_string(entry.id->kind));
-  if (const auto& object = entry.change.after ? entry.change.after : entry.change.before)
+  if (const auto& object = entry.change.after ? entry.change.after : entry.change.before) {
     json.text("name", ipam::display_name(*object));
+    if (const auto* const host = std::get_if<ipam::Allocation>(&*object)) {
+      if (!host->hostname.empty()) json.text("hostname", host->hostname);
+      write_host_origin(json, *host);
+    }
+  }
   write_history_vrf(json, state, wanted.filter.caller, entry.change);
   if (may_read_details(wanted.filter.caller, entry)) json.text("details", audit.details);
   if (!audit.message.empty()) json.text("message", audit.message);
@@ -221,6 +241,10 @@ Task<Refusable<>> resolve_filter(Steps& steps, HistoryFilter& filter) {
   if (filter.is_of_host) {
     const ipam::AllocationId start(filter.object.value().number);
     filter.host = co_await allocations_of_host(steps, filter.caller, start);
+    for (const ipam::AllocationId twin : twins_of_host(steps.state(), filter.caller, filter.host)) {
+      auto more = co_await allocations_of_host(steps, filter.caller, twin);
+      filter.host.merge(more);
+    }
   }
   co_return filter.resolve(steps.state());
 }

@@ -311,6 +311,22 @@ Task<> read_hosts_with_macs(Steps& steps, ipam::Revision at, std::vector<ipam::M
 
 }  // namespace
 
+Task<std::map<ipam::Address, ipam::Allocation>> read_hosts_at(Steps& steps, ipam::Revision at,
+                                                              ipam::NetworkId id,
+                                                              std::size_t enough) {
+  std::map<ipam::Address, ipam::Allocation> hosts;
+  ipam::HostsQuery query{.at = at};
+  query.sources.emplace_back().networks.push_back(id);
+  while (query.from != query.to && hosts.size() < enough) {
+    auto piece = co_await steps.ask<ipam::PieceAt<ipam::Allocation>>(query);
+    query.from = piece.next;
+    for (ipam::Allocation& host : piece.objects)
+      if (host.network_id == id && host.status == ipam::AllocationStatus::allocated)
+        hosts.emplace(host.first, std::move(host));
+  }
+  co_return hosts;
+}
+
 DoubledHosts find_doubled_hosts(const ImportedFile& file, const ipam::StateMachine& state,
                                 const Caller& caller) {
   return DoubledHostSearch(file, state, caller).warnings(CurrentHosts{state});
@@ -322,17 +338,9 @@ Task<DoubledHosts> find_doubled_hosts_at(Steps& steps, ipam::Revision at, const 
   EarlierHosts hosts;
   std::size_t count = 0;
   for (const auto& [id, network] : search.targets()) {
-    auto& known = hosts.by_network[id];
-    ipam::HostsQuery query{.at = at};
-    query.sources.emplace_back().networks.push_back(id);
-    while (query.from != query.to && count + known.size() < compared_per_import_max) {
-      auto piece = co_await steps.ask<ipam::PieceAt<ipam::Allocation>>(query);
-      query.from = piece.next;
-      for (ipam::Allocation& host : piece.objects)
-        if (host.network_id == id && host.status == ipam::AllocationStatus::allocated)
-          known.emplace(host.first, std::move(host));
-    }
-    count += known.size();
+    hosts.by_network[id] = co_await read_hosts_at(
+        steps, at, id, compared_per_import_max - std::min(count, compared_per_import_max));
+    count += hosts.by_network[id].size();
   }
   co_await read_hosts_with_macs(steps, at, search.macs(), hosts);
   co_return std::move(search).warnings(hosts);

@@ -14,6 +14,11 @@ namespace api {
 // A warning for each such row, by its index in the rows of the file's plan.
 using DoubledHosts = std::map<std::size_t, transfer::ReadError>;
 
+// Reads a network's hosts of an earlier revision, until it has `enough` of them.
+Task<std::map<ipam::Address, ipam::Allocation>> read_hosts_at(Steps& steps, ipam::Revision at,
+                                                              ipam::NetworkId id,
+                                                              std::size_t enough);
+
 DoubledHosts find_doubled_hosts(const ImportedFile& file, const ipam::StateMachine& state,
                                 const Caller& caller);
 // The same for a retry, with the hosts of an earlier revision. `networks` is the plan of that

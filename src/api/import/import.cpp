@@ -234,6 +234,8 @@ Body import_rows(const Call& call) {
   if (!clears_empty) return Answer{clears_empty.error()};
   const auto is_strict = call.query.boolean("strict");
   if (!is_strict) return Answer{is_strict.error()};
+  const auto moves_hosts = call.query.boolean("move_hosts");
+  if (!moves_hosts) return Answer{moves_hosts.error()};
   const auto shows_tables = call.query.boolean("tables");
   if (!shows_tables) return Answer{shows_tables.error()};
   if (*shows_tables && !call.is_dry_run)
@@ -249,6 +251,7 @@ Body import_rows(const Call& call) {
   piece->is_dry_run = call.is_dry_run;
   piece->clears_empty = *clears_empty;
   piece->is_strict = *is_strict;
+  piece->moves_hosts = *moves_hosts;
   piece->on_conflict = *on_conflict;
   piece->subnet_lengths = *subnet_lengths;
   piece->vrf = call.query.text("vrf").value_or("");
@@ -308,7 +311,7 @@ Routes import_routes() {
        .access = for_allocators,
        .traits = Trait::plan_write | Trait::own_body,
        .parameters = {"format", "on_conflict", "encoding", "clear_empty", "dry_run", "column",
-                      "vrf", "strict", "create_subnets", "omit", "tables"},
+                      "vrf", "strict", "create_subnets", "omit", "tables", "move_hosts"},
        .filters = {"column", "omit"},
        .group = "bulk",
        .summary = "Import networks, allocations, VLANs and other objects from a file",

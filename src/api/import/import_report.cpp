@@ -46,6 +46,7 @@ void write_file_messages(JsonWriter& json, std::string_view key, const ImportedF
       json.begin_object();
       json.text("ip", message.earlier_host->ip);
       json.text("vrf", message.earlier_host->vrf);
+      if (message.earlier_host->can_move) json.boolean("can_move", true);
       json.end_object();
     }
     if (file.is_dry_run && !file.plan.container_remedy.empty() &&

@@ -31,6 +31,7 @@ struct ImportedFile {
   std::string vrf = {};  // This applies to rows that name no VRF. Empty means the default VRF.
   SubnetLengths subnet_lengths = {};
   bool is_strict = false;
+  bool moves_hosts = false;
   bool is_dry_run = false;
   bool shows_tables = false;
   bool can_omit_errors = false;  // True if the file is a table without an error of the whole file.

@@ -14,6 +14,7 @@
 #include "api/import/host_sites.hpp"
 #include "api/import/import_rows.hpp"
 #include "api/import/missing_subnets.hpp"
+#include "api/import/moved_hosts.hpp"
 #include "api/import/moved_ranges.hpp"
 #include "api/import/named_vlans.hpp"
 #include "api/import/netbox_rows.hpp"
@@ -41,6 +42,7 @@ Refusable<> prepare_import(ImportedFile& file, const ipam::StateMachine& state,
   withhold_rows_with_secrets(file.plan, state);
   warn_of_shared_aggregates(file.plan, state, caller);
   withhold_netbox_ids(file.plan, caller);
+  withhold_nat_rules(file.plan, state, caller);
   withhold_catalog_rows(file.plan, caller, on_conflict);
   settle_implied_catalog_rows(file.plan, state, on_conflict);
   link_named_vlans(file.plan, state, caller, updates);
@@ -87,6 +89,7 @@ Refusable<> prepare_import(ImportedFile& file, const ipam::StateMachine& state,
   file.doubled_hosts = find_doubled_hosts(file, state, caller);
   command.body = command_of(file.plan, on_conflict, std::move(terms));
   std::get<ipam::Import>(command.body).is_strict = file.is_strict;
+  move_corrected_hosts(file, state, caller, std::get<ipam::Import>(command.body));
   return {};
 }
 
@@ -110,7 +113,8 @@ Task<http::Response> run_import(Steps& steps, Write& write, ImportedFile& file,
   if (!write.early_response) {
     auto& rows = std::get<ipam::Import>(write.command.body);
     if (is_large) co_await steps.yield();
-    co_await recognize_own_rows(steps, rows);
+    const HostsOfRows ended = co_await recognize_own_rows(steps, rows);
+    follow_moved_hosts(file, steps.state(), caller, ended, rows);
     emptied = co_await count_emptied_cells(steps, rows, file.plan.rows);
     co_await follow_own_imports(steps, rows, write.command.actor);
     co_await mark_imported_holders(steps, rows);
@@ -127,6 +131,7 @@ Task<http::Response> run_import(Steps& steps, Write& write, ImportedFile& file,
       ipam::Command unused;
       std::ignore = prepare_import(file, **plan, caller, unused);
       file.doubled_hosts = co_await find_doubled_hosts_at(steps, before, file, **plan, caller);
+      co_await recall_corrected_hosts(steps, before, file, **plan, caller);
     }
   }
   if (emptied > 0)

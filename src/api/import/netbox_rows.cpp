@@ -6,6 +6,9 @@
 #include <iterator>
 #include <map>
 
+#include "api/import/import_rows.hpp"
+#include "ipam/model/addresses/nat.hpp"
+
 namespace api {
 
 void withhold_netbox_ids(ImportPlan& plan, const Caller& caller) {
@@ -19,6 +22,28 @@ void withhold_netbox_ids(ImportPlan& plan, const Caller& caller) {
     plan.warnings.push_back({0, "NetBox's IDs are not kept, so they may name other objects here. "
                                 "Keeping them requires the role editor for the whole address "
                                 "plan"});
+}
+
+void withhold_nat_rules(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller) {
+  std::uint64_t count = 0;
+  for (transfer::Row& row : plan.rows) {
+    auto* const host = std::get_if<transfer::AllocationRow>(&row.object);
+    if (host == nullptr ||
+        !(row.hints.derives("metadata.nat") || row.hints.derives("metadata.nat.netbox")))
+      continue;
+    const ipam::Vrf* const vrf = state.vrf(import_vrf_of(host->vrf));
+    const auto held = vrf != nullptr && caller.may_see(vrf->id)
+                          ? state.allocation_of(host->first, vrf->id)
+                          : std::nullopt;
+    if (!held) continue;
+    const ipam::Metadata& stored = ipam::metadata_of(*held);
+    if (!std::ranges::includes(ipam::nat_of(stored).entries, ipam::nat_of(host->metadata).entries))
+      ++count;
+    std::erase_if(host->metadata, [](const auto& entry) { return ipam::is_nat_key(entry.first); });
+    for (const auto& entry : stored)
+      if (ipam::is_nat_key(entry.first)) host->metadata.insert(entry);
+  }
+  if (count > 0) plan.ignored.push_back({"NAT rules of hosts that already exist", count});
 }
 
 void warn_of_shared_aggregates(ImportPlan& plan, const ipam::StateMachine& state,

@@ -125,7 +125,8 @@ void note_seen_version(const View& view, ipam::Import& command, std::size_t row,
 
 }  // namespace
 
-Task<> recognize_own_rows(Steps& steps, ipam::Import& command) {
+Task<HostsOfRows> recognize_own_rows(Steps& steps, ipam::Import& command) {
+  HostsOfRows ended;
   ExportedVrfs exported;
   FormerNamesOfVrfs names;
   for (std::size_t next = 0; next < command.terms.size();) {
@@ -159,8 +160,12 @@ Task<> recognize_own_rows(Steps& steps, ipam::Import& command) {
         is_in_vrf = co_await has_referred_to(steps, *named, vrf, stamp.revision, names);
       }
       command.terms[row].is_from_here = is_in_vrf;
+      const auto* const host = std::get_if<ipam::Allocation>(&*change.after);
+      if (is_in_vrf && host != nullptr && !steps.state().allocation(host->id))
+        ended.emplace(row, host->host().first);
     }
   }
+  co_return ended;
 }
 
 }  // namespace api

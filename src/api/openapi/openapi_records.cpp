@@ -148,6 +148,7 @@ void add_own_properties(ObjectSchema& schema, const ipam::Vrf&) {
 void add_own_properties(ObjectSchema& schema, const ipam::Reservation&) {
   schema.add("network_id", string_schema, "The ID of the network that contains the reservation");
   schema.add("created_at", time_schema, "The time at which the reservation was created");
+  schema.add("updated_at", time_schema, "The time of its last edit, if it was edited", false);
 }
 void add_own_properties(ObjectSchema& schema, const ipam::Vlan&) {
   schema.add("implicit", R"({"type":"boolean"})",

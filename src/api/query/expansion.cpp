@@ -19,6 +19,12 @@ std::string Expansion::json_of(const ipam::Allocation& allocation, bool is_reuse
   json.begin_object();
   write_allocation_fields(json, allocation);
   if (is_reused) json.boolean("reused", true);
+  write_network_of(json, allocation);
+  json.end_object();
+  return body;
+}
+
+void Expansion::write_network_of(JsonWriter& json, const ipam::Allocation& allocation) const {
   json.key("network");
   const ipam::Network* const network =
       plan != nullptr ? caller.network(*plan, allocation.network_id) : nullptr;
@@ -26,8 +32,6 @@ std::string Expansion::json_of(const ipam::Allocation& allocation, bool is_reuse
     write_network(json, *network, plan->context(*network));
   else
     json.null();
-  json.end_object();
-  return body;
 }
 
 }  // namespace api

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "api/core/caller.hpp"
+#include "api/core/json_writer.hpp"
 #include "api/core/query.hpp"
 
 namespace api {
@@ -19,6 +20,8 @@ struct Expansion {
   const ipam::StateMachine* plan;  // If this is nullptr, every network is null.
 
   std::string json_of(const ipam::Allocation& allocation, bool is_reused = false) const;
+  // Writes the member `network`.
+  void write_network_of(JsonWriter& json, const ipam::Allocation& allocation) const;
 };
 
 }  // namespace api

@@ -23,7 +23,7 @@ ListRoutes address_routes, allocation_change_routes, allocation_creation_routes,
     search_routes, service_routes, subnet_routes, system_routes, token_routes, transaction_routes,
     undo_routes, vlan_group_routes, vlan_routes, vrf_routes, watch_routes;
 ListRoutes address_list_routes, label_merge_routes, sample_plan_routes, table_workbook_routes,
-    totals_routes, custom_field_routes, placement_routes, vacated_routes;
+    totals_routes, custom_field_routes, placement_routes, vacated_routes, nat_routes;
 
 namespace {
 
@@ -77,6 +77,7 @@ Routes all_native_routes() {
                                  observation_write_routes,
                                  observation_read_routes,
                                  vacated_routes,
+                                 nat_routes,
                                  address_list_routes,
                                  search_routes,
                                  field_routes,

@@ -27,6 +27,7 @@
 #include "api/filter/where.hpp"
 #include "api/review/review.hpp"
 #include "api/routes/bulk_move.hpp"
+#include "api/routes/bulk_twins.hpp"
 #include "api/routes/transactions.hpp"
 #include "base/try.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
@@ -35,6 +36,7 @@ namespace api {
 namespace {
 
 constexpr std::string_view bulk_move_op = "allocation.move";
+constexpr std::string_view bulk_renew_op = "allocation.renew";
 constexpr std::size_t bulk_body_bytes_max = 640u << 10;  // operations_max ids with their times
 constexpr std::size_t outdated_named_max = 5;  // the number of changed objects that an error names
 // The maximum total size of the transaction's operations. Every operation holds a copy of the new
@@ -111,7 +113,9 @@ struct BulkChange {
   std::vector<std::string> removed_tags;
   std::optional<std::uint64_t> expected_count;
   std::optional<HostMove> move;
-  std::vector<BulkObject> matched;  // the objects in the transaction
+  bool takes_twins = false;
+  std::set<ipam::AllocationId> twins;  // These are selected only for their other halves.
+  std::vector<BulkObject> matched;     // the objects in the transaction
   std::vector<ipam::Warning> warnings;
   NewVlans new_vlans;
 
@@ -135,6 +139,8 @@ struct BulkChange {
   template <class Plan, class Object>
   bool selects(const Plan& plan, const Object& object) {
     if (!sees(plan, object)) return false;
+    if constexpr (std::is_same_v<Object, ipam::Allocation>)
+      if (twins.contains(object.id)) return true;
     const auto verdict = [&](bool is_match) {
       ipam::Revision changed = object.revision;
       if constexpr (requires { object.network_id; })
@@ -214,6 +220,10 @@ ipam::Operation bulk_operation(const BulkChange& change, const Object& object) {
         command.tags = retagged(object, command.tags.value_or(object.tags), change);
   };
   std::visit(complete, operation.body);
+  if constexpr (std::is_same_v<Object, ipam::Allocation>)
+    if (auto* const edit = std::get_if<ipam::UpdateAllocation>(&operation.body);
+        edit != nullptr && change.twins.contains(object.id))
+      keep_values_of_address(*edit, object);
   return operation;
 }
 
@@ -281,8 +291,8 @@ const BulkType* read_bulk_type(Fields& fields, const std::string& op) {
   for (const BulkType& type : bulk_types) {
     for (const std::string_view verb : {std::string_view("update"), type.ending})
       if (op == known.emplace_back(fmt::format("{}.{}", type.name, verb))) return &type;
-    if (type.table == ipam::Table::allocations && op == known.emplace_back(bulk_move_op))
-      return &type;
+    for (const std::string_view own : {bulk_move_op, bulk_renew_op})
+      if (type.table == ipam::Table::allocations && op == known.emplace_back(own)) return &type;
   }
   fields.complain(Problem::invalid_field,
                   fmt::format("\"op\" must be one of: {}", fmt::join(known, ", ")));
@@ -353,6 +363,9 @@ Refusable<> read_bulk_operation(Fields& fields, const std::string& op, const Bul
     fields.complain(Problem::invalid_field, op + " needs set, add_tags or remove_tags");
   if (!change.is_update && changes_tags)
     fields.complain(Problem::invalid_field, op + " cannot add or remove tags");
+  change.takes_twins = fields.boolean("whole_host").value_or(false);
+  if (change.takes_twins && type.table != ipam::Table::allocations)
+    fields.refuse("whole_host", "whole_host can be used only with allocations");
   change.move = HostMove::read(fields, op == bulk_move_op);
   if (change.move && !object.empty()) fields.refuse("set", op + " cannot set fields");
   if (fields.problem()) return std::unexpected(*fields.problem());
@@ -368,38 +381,30 @@ Refusable<> read_bulk_operation(Fields& fields, const std::string& op, const Bul
   return {};
 }
 
-// Completes a move by adding operations that allocate the new addresses. Each host's new address is
-// allocated before its old address is released. The hosts are processed in address order, so they
-// keep their order. Fails if a host cannot be moved.
-Refusable<> add_host_moves(BulkChange& change, const HostMove& move,
-                           const ipam::StateMachine& state, ipam::Transaction& transaction) {
-  if (move.ip && transaction.operations.size() > 1)
-    return std::unexpected(
-        problem(Problem::invalid_field,
-                fmt::format("ip can be given only for one host, but {} match. Nothing was moved",
-                            transaction.operations.size())));
+// Replaces the releases with the operations of a move.
+Refusable<> add_host_moves(BulkChange& change, const HostMove& move, const View& view,
+                           ipam::Transaction& transaction) {
   std::vector<ipam::Allocation> hosts;
   hosts.reserve(transaction.operations.size());
   for (const ipam::Operation& release : transaction.operations)
-    hosts.push_back(state.allocation(std::get<ipam::Release>(release.body).id).value());
-  std::ranges::sort(hosts, {}, [](const auto& host) { return std::pair(host.first, host.id); });
-  transaction.operations.clear();
+    hosts.push_back(view.state.allocation(std::get<ipam::Release>(release.body).id).value());
+  TRY(transaction, move.transaction_for(view.state, change.caller, view.version, hosts));
   change.matched.clear();
-  std::size_t bytes = 0;
-  for (const ipam::Allocation& host : hosts) {
-    auto allocate = move.allocation_for(state, change.caller, host);
-    if (!allocate) return std::unexpected(allocate.error());
-    bytes += ipam::text_bytes(host);
-    if (bytes > bulk_copies_bytes_max)
-      return std::unexpected(
-          problem(Problem::too_much_to_move,
-                  "the descriptions and other details of these hosts are too large for one "
-                  "transaction. Nothing was moved. Move fewer hosts at a time"));
-    transaction.operations.push_back({*std::move(allocate), {}});
-    transaction.operations.push_back(bulk_operation(change, host));
-    std::get<ipam::Release>(transaction.operations.back().body).is_move = true;
-    change.matched.push_back(bulk_version(state, host));
-  }
+  for (const ipam::Allocation& host : hosts)
+    change.matched.push_back(bulk_version(view.state, host));
+  return {};
+}
+
+// A confirmed request changes only the twins that its preview has listed.
+Refusable<> select_twins(BulkChange& change, const ipam::StateMachine& state) {
+  std::set<ipam::AllocationId> selected;
+  for (const std::uint64_t number : change.ids)
+    if (const auto host = state.allocation(ipam::AllocationId(number));
+        host && change.selects(state, *host))
+      selected.insert(host->id);
+  TRY(change.twins, twins_of_selection(state, selected, change.warnings));
+  if (change.previewed.empty())
+    for (const ipam::AllocationId id : change.twins) change.ids.insert(id.value());
   return {};
 }
 
@@ -544,16 +549,18 @@ Task<> name_ended_objects(Steps& steps, BulkChange& change) {
 
 // Builds the transaction in `command`. Returns a response for the client if there is nothing to
 // propose.
-Refusable<> prepare_bulk(BulkChange& change, const BulkType& type, bool dry_run,
-                         const ipam::StateMachine& state, ipam::Command& command) {
+Refusable<> prepare_bulk(BulkChange& change, const BulkType& type, bool dry_run, const View& view,
+                         ipam::Command& command) {
+  const ipam::StateMachine& state = view.state;
   for (const ipam::Warning& warning : change.warnings)
     if (warning.reason == unknown_exclusion_reason && !change.ids.empty())
       return std::unexpected(problem(
           Problem::invalid_parameter,
           fmt::format("nothing was changed. {} {}", warning.text, standing_exception_advice)));
-  const std::size_t count_max =
-      std::min(ipam::operations_max / change.operations_per_object(),
-               bulk_copies_bytes_max / change.operation_bytes);
+  if (change.takes_twins && change.ids.size() <= ipam::operations_max)
+    TRY_VOID(select_twins(change, state));
+  const std::size_t count_max = std::min(ipam::operations_max / change.operations_per_object(),
+                                         bulk_copies_bytes_max / change.operation_bytes);
   if (change.ids.size() > count_max)
     return std::unexpected(
         problem(Problem::too_much_to_move,
@@ -576,7 +583,7 @@ Refusable<> prepare_bulk(BulkChange& change, const BulkType& type, bool dry_run,
                                  type.name, count, *change.expected_count),
                      "count", count));
   if (count == 0 || change.only_lists) return std::unexpected(bulk_report(change, {}, dry_run));
-  if (change.move) TRY_VOID(add_host_moves(change, *change.move, state, transaction));
+  if (change.move) TRY_VOID(add_host_moves(change, *change.move, view, transaction));
   if (!change.move && std::holds_alternative<ipam::Release>(change.operation.body))
     warn_of_partial_scans(change, state, transaction);
   if (dry_run) change.new_vlans = NewVlans(state, change.caller, transaction);
@@ -595,10 +602,12 @@ http::Response render_bulk(const BulkChange& change, bool dry_run, const ipam::O
     return problem(Problem::precondition_failed,
                    "another client changed one of the objects at the same time. Nothing was "
                    "changed. Try again");
-  const std::size_t host = std::exchange(error.operation, std::nullopt).value_or(UINT32_MAX) / 2;
-  if (!change.move || host >= change.matched.size()) return problem(error);
-  return problem(error, fmt::format("nothing was moved, because {} cannot move: ",
-                                    change.matched[host].title));
+  if (change.move)
+    return refusal_of_move(std::move(error), [&change](std::size_t host) {
+      return host < change.matched.size() ? change.matched[host].title : std::string();
+    });
+  error.operation.reset();
+  return problem(error);
 }
 
 // Collects the ids of the objects that match the filter.
@@ -659,7 +668,7 @@ Task<http::Response> run_bulk(Steps& steps, Write& write, BulkChange& change,
       change.warnings = co_await filter_warnings(steps, change.review);
     }
     write.early_response =
-        refusal_in(prepare_bulk(change, type, write.is_dry_run, steps.state(), write.command));
+        refusal_in(prepare_bulk(change, type, write.is_dry_run, steps.view(), write.command));
   }
   if (!change.outdated.empty()) {
     co_await name_ended_objects(steps, change);
@@ -723,15 +732,15 @@ Routes bulk_routes() {
        .traits = Trait::plan_write,
        .body = {required("op"), in_example("where"), "ids", "set", in_example("add_tags"),
                 "remove_tags", "expected_count", "previewed", "network_id", "keep_offset", "ip",
-                "force"},
+                "force", "from", "whole_host"},
        .body_bytes_max = bulk_body_bytes_max,
        .networks = {.in_field = "network_id", .in_where = true},
        .group = "bulk",
-       .summary = "Update, move, release or delete everything that matches a filter",
+       .summary = "Update, move, renew, release or delete everything that matches a filter",
        .returns = "BulkReport",
        .problems = {invalid_field, unknown_field, invalid_parameter, invalid_argument,
                     network_not_found, allocation_not_found, reservation_not_found, vlan_not_found,
-                    too_much_to_move, precondition_failed}},
+                    too_much_to_move, precondition_failed, no_twin_network, hostname_in_use}},
   };
 }
 

@@ -57,6 +57,7 @@ constexpr ReferenceField reference_fields[] = {
     {"vrf", ipam::OperationField::vrf, "vrf-2"},
     {"vlan", ipam::OperationField::vlan, "vlan-1"},
     {"like", ipam::OperationField::like, "net-1"},
+    {"twin_of", ipam::OperationField::twin_of, "alloc-1"},
 };
 
 constexpr std::pair<std::string_view, ipam::ResultField> result_fields[] = {
@@ -149,6 +150,10 @@ class OperationReader {
     auto* write = std::get_if<Write>(&body);
     if (!write || write->is_dry_run)
       return fail(Problem::invalid_field, "dry_run can be set only for the whole transaction");
+    if (std::holds_alternative<ipam::Transaction>(write->command.body))
+      return fail(Problem::invalid_field,
+                  "an operation cannot have dual_stack: add a second allocation.create with "
+                  "twin_of, such as \"twin_of\": \"$0.id\"");
     operation.body = std::move(write->command.body);
     return operation;
   }

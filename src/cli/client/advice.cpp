@@ -23,6 +23,7 @@ constexpr std::array advice_phrases{
     Translation{"ip and set force: true", "the address and use --force"},
     Translation{"set force: true", "use --force"},
     Translation{"Set force: true", "Use --force"},
+    Translation{"choose one with the field twin", "choose one with --twin"},
     Translation{"set dry_run: true", "use --dry-run"},
     Translation{"Set dry_run: true", "Use --dry-run"},
     Translation{"dry_run: true", "--dry-run"},

@@ -135,6 +135,8 @@ std::expected<boost::json::object, CommandError> allocation_body(Context& contex
   if (arguments.has("unique-hostname")) body["unique_hostname"] = true;
   if (arguments.has("reuse")) body["reuse"] = true;
   if (arguments.has("force")) body["force"] = true;
+  if (arguments.has("dual-stack") || arguments.has("twin")) body["dual_stack"] = true;
+  if (const auto twin = arguments.get("twin")) body["twin"] = *twin;
   for (const char* option : {"count", "ttl", "align"}) {
     if (const auto text = arguments.get(option)) {
       const auto number = parse_number(option, *text, 1, number_max);
@@ -315,6 +317,12 @@ std::expected<View, CommandError> new_hosts_view(Context& context, const std::st
     view.message = block ? "IP range allocated successfully" : "IP allocated successfully";
     if (host.contains("reused")) view.message = "Existing allocation reused";
     view.piped = piped::new_host(host);
+    if (const boost::json::value& twin = client::member(host, "twin"); twin.is_object()) {
+      hosts.push_back(twin);
+      if (!twin.get_object().contains("reused")) view.message = "IP allocated successfully";
+      view.piped = piped::new_host(host) + piped::line("Twin ID", text_of(twin, "id")) +
+                   piped::line("Twin IP", text_of(twin, "ip"));
+    }
   }
   view.message = std::string(result_heading(context.arguments, view.message));
   view.csv = render_csv(piped::allocation_columns(), hosts);
@@ -392,6 +400,15 @@ std::vector<Command> allocation_commands() {
               "before)",
               {"first", "last", "random", "sparse", "sticky"}},
              metadata_option("custom key-value pairs to store with the allocation"),
+             {.name = "dual-stack",
+              .help = "also allocate an address of the other family, from the network in the same "
+                      "VLAN",
+              .needs = "hostname"},
+             {.name = "twin",
+              .value_name = "NETWORK",
+              .help = "like --dual-stack, but take the second address from this network, or take "
+                      "this IP address",
+              .needs = "hostname"},
              {.name = "reuse",
               .help = "return the allocation that already has this hostname, and allocate only if "
                       "there is none",
@@ -400,6 +417,7 @@ std::vector<Command> allocation_commands() {
         {"ipam allocate 192.168.1.0/24", "ipam allocate -n net-1 -H web-01 -t production",
          "ipam allocate --where site=London --where role=servers -H web-02",
          "ipam allocate -c 192.168.1.0/24 -k 5 -T 3600",
+         "ipam allocate 10.1.20.0/24 -H web-03 --dual-stack",
          "ipam allocate --ip 192.168.1.20 --owner team-web --metadata rack=7"}},
        check_allocate,
        allocate},

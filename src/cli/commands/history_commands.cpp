@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 
 #include "api/core/token_secret.hpp"
 #include "base/text.hpp"
@@ -121,13 +122,27 @@ ListLayout history_layout(Context& context, bool with_networks, VrfNames& vrfs) 
   return layout;
 }
 
+// Returns true if the first of these allocations has all others as its twins.
+bool are_one_host(Context& context, const boost::json::array& hosts) {
+  const auto network = known_network(context, text_of(hosts.front(), "network_id"));
+  if (!network) return false;
+  const auto address = get_object(context, "/addresses/" + text_of(hosts.front(), "ip"),
+                                  {{"vrf", text_of(*network, "vrf")}, {"limit", "1"}});
+  if (!address) return false;
+  const boost::json::array& twins = client::elements_of(client::member(*address, "twins"));
+  std::set<std::string> networks{text_of(*network, "id")};
+  for (const boost::json::value& twin : twins) networks.insert(text_of(twin, "network_id"));
+  return twins.size() + 1 == hosts.size() && networks.size() == hosts.size();
+}
+
 // Returns the ID of the active allocation with this hostname, or else of the newest one.
 FoundId find_host(Context& context, const std::string& name) {
   Query query{{"hostname", name}};
   if (const auto vrf = context.arguments.get("vrf")) query.emplace_back("vrf", *vrf);
   TRY(const auto answer, context.client.get_first("/allocations", query, namesakes_listed_max));
   TRY(const auto active, context.client.list(answer));
-  if (active.size() == 1) return text_of(active.front(), "id");
+  if (active.size() == 1 || (!active.empty() && are_one_host(context, active)))
+    return text_of(active.front(), "id");
   std::vector<std::string> hosts;
   for (const boost::json::value& one : active)
     hosts.push_back(fmt::format("{} ({})", text_of(one, "ip"), text_of(one, "id")));

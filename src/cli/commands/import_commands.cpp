@@ -464,13 +464,16 @@ class Importer {
     Query query{{"format", "json"}, {"on_conflict", std::string(on_conflict)}};
     if (is_dry_run) query.emplace_back("dry_run", "true");
     if (is_strict_) query.emplace_back("strict", "true");
+    if (moves_hosts_ && is_whole_) query.emplace_back("move_hosts", "true");
+    if (!is_whole_ && std::exchange(moves_hosts_, false))
+      context_.client.warn("--move-hosts moves no host, because this file is imported in batches");
     if (clears_empty_ && on_conflict == "update") query.emplace_back("clear_empty", "true");
     if (const auto vrf = context_.arguments.get("vrf")) query.emplace_back("vrf", *vrf);
     if (const auto lengths = context_.arguments.get("create-subnets"))
       query.emplace_back("create_subnets", *lengths);
-    return context_.client.perform(client::with_body(
-        client::api_request(http::Method::post, "/import", query), "application/x-ndjson",
-        !is_whole_ && on_conflict == "update" ? marked_as_batch(body) : body));
+    return context_.client.perform(
+        client::with_body(client::api_request(http::Method::post, "/import", query),
+                          "application/x-ndjson", !is_whole_ ? marked_as_batch(body) : body));
   }
 
   boost::json::value masked_report(const http::Response& response) const {
@@ -652,7 +655,8 @@ class Importer {
   transfer::RepeatedRows repeated_;
   ImportSpool spool_{whole_rows_max, whole_bytes_max};
   std::deque<ImportSpool::Line> unsent_;  // read from the spool, and not yet imported
-  bool is_whole_ = true;                  // The file is sent as one request.
+  bool moves_hosts_ = context_.arguments.has("move-hosts");
+  bool is_whole_ = true;  // The file is sent as one request.
   std::vector<transfer::ReadError> errors_;
   std::vector<Place> positions_;  // in the file, of the rows of the piece
   std::optional<std::vector<ipam::CustomField>> custom_fields_;  // read when a table needs them

@@ -33,6 +33,8 @@ CommandResult check_release(const Arguments& arguments) {
   if (arguments.has("fence") && arguments.positionals().size() > 1)
     return std::unexpected(
         usage("--fence belongs to one allocation, so release each one separately"));
+  if (arguments.has("fence") && arguments.has("whole-host"))
+    return std::unexpected(usage("--fence belongs to one address, so it excludes --whole-host"));
   return check_numbers(arguments, {"fence"});
 }
 
@@ -43,6 +45,10 @@ OptionSpec fence_option(std::string_view verb) {
                       "the meantime. N is the allocation's fencing token, the number that 'ipam "
                       "allocation show' prints as Fence",
                       verb)};
+}
+
+OptionSpec whole_host_option(std::string_view verb) {
+  return {"whole-host", 0, "", fmt::format("also {} the host's address of the other family", verb)};
 }
 
 // {"fence":7} where --fence is given. REQUIRES: check_numbers.
@@ -85,7 +91,8 @@ CommandResult release_several(Context& context) {
 CommandResult release(Context& context) {
   if (context.arguments.has("where"))
     return change_matching(context, "allocation.release", fence_body(context.arguments));
-  if (context.arguments.positionals().size() > 1) return release_several(context);
+  if (context.arguments.positionals().size() > 1 || context.arguments.has("whole-host"))
+    return release_several(context);
   auto found = find_allocation_to_release(context, context.arguments.positional(0));
   if (!found) return std::unexpected(found.error());
   const boost::json::object& holder = *found;
@@ -201,7 +208,8 @@ CommandResult edit(Context& context) {
   auto id = find_allocation_id(context, context.arguments.positional(0));
   if (!id) return std::unexpected(id.error());
   warn_of_missing_keys(context, "/allocations/" + *id);
-  if (changes_tags(arguments)) return change_tags(context, "allocation.update", *id, body);
+  if (changes_tags(arguments) || arguments.has("whole-host"))
+    return change_tags(context, "allocation.update", *id, body);
   auto answer = context.client.patch("/allocations/" + *id, with_dry_run(arguments, body));
   if (!answer) return std::unexpected(answer.error());
   name_new_records(context, *answer);
@@ -221,6 +229,8 @@ CommandResult check_move(const Arguments& arguments) {
   const bool has_address = !names_network(*arguments.get("to"));
   if (has_address && arguments.has("keep-offset") && !has_host_bits(*arguments.get("to")))
     return std::unexpected(usage("--keep-offset requires a network in --to, not an address"));
+  if (arguments.has("subnets") && (hosts.size() != 1 || !names_network(hosts.front())))
+    return std::unexpected(usage("--subnets requires the network whose hosts move"));
   if (arguments.has("force") && !has_address && !arguments.has("keep-offset"))
     return std::unexpected(usage("--force requires --keep-offset or an address in --to"));
   return {};
@@ -248,6 +258,8 @@ std::expected<std::set<std::string>, CommandError> networks_of_moved_hosts(
     if (!hosts) return std::unexpected(hosts.error());
     for (const boost::json::value& host : *hosts)
       networks.insert(text_of(host.as_object(), "network_id"));
+  } else if (body.contains("from")) {
+    networks.insert(text_of(body, "from"));
   } else if (body.contains("where")) {
     networks.insert(text_of(body.at("where").as_object(), "network_id"));
   } else {
@@ -296,16 +308,30 @@ FoundId find_moved_host(Context& context, const std::string& typed) {
 }
 
 // Refuses a block whose hosts are all in its subnets, because moving none would look like success.
+// If only some are, it warns.
 CommandResult check_has_own_hosts(Context& context, const std::string& id) {
   TRY(const auto network, known_network(context, id));
   if (client::whole_number_of(client::member(network, "children_count")).value_or(0) == 0)
     return {};
-  TRY(const auto hosts, context.client.get("/allocations", {{"network_id", id}, {"limit", "1"}}));
-  if (!client::elements_of(client::parse_or_null(hosts)).empty()) return {};
-  return std::unexpected(failed(fmt::format(
-      "nothing was moved, because {0} has subnets, but no hosts of its own: name one subnet, or "
-      "move the hosts of all subnets with --where within={0}",
-      text_of(network, "cidr"))));
+  const std::string cidr = text_of(network, "cidr");
+  const auto count = [&context](Query query) -> std::expected<std::size_t, CommandError> {
+    TRY(const auto hosts, context.client.get_first("/allocations", query, moved_hosts_max + 1));
+    return client::elements_of(client::parse_or_null(hosts)).size();
+  };
+  TRY(const std::size_t own, count({{"network_id", id}}));
+  if (own == 0)
+    return std::unexpected(failed(fmt::format(
+        "nothing was moved, because {0} has subnets, but no hosts of its own: name one subnet, "
+        "move the hosts into the same subnets of another block with --keep-offset --subnets, or "
+        "move the hosts of all subnets with --where within={0}",
+        cidr)));
+  TRY(const std::size_t all, count({{"within", cidr}, {"vrf", text_of(network, "vrf")}}));
+  if (all > own)
+    context.client.warn(
+        fmt::format("the hosts in the subnets of {} stay where they are. To move "
+                    "them too, use --keep-offset --subnets",
+                    cidr));
+  return {};
 }
 
 CommandResult put_moved_hosts(Context& context, boost::json::object& body) {
@@ -314,6 +340,12 @@ CommandResult put_moved_hosts(Context& context, boost::json::object& body) {
   if (names_network(arguments.positional(0))) {
     const auto id = find_network(context, arguments.positional(0));
     if (!id) return std::unexpected(id.error());
+    if (arguments.has("subnets")) {
+      TRY(const auto block, known_network(context, *id));
+      body["from"] = *id;
+      body["where"] = {{"within", text_of(block, "cidr")}, {"vrf", text_of(block, "vrf")}};
+      return {};
+    }
     TRY_VOID(check_has_own_hosts(context, *id));
     body["where"].emplace_object()["network_id"] = *id;
     return {};
@@ -374,8 +406,14 @@ std::vector<OptionSpec> move_options() {
        {"keep-offset", 0, "",
         "give each host the same offset in the new network as in the old one; for example, "
         "10.0.1.77 becomes 10.0.2.77"},
-       {"force", 0, "", "use the new addresses even if they are reserved, in quarantine, a "
-                        "gateway or recently seen on the network"},
+       {"force", 0, "",
+        "use the new addresses even if they are reserved, in quarantine, a "
+        "gateway or recently seen on the network"},
+       {.name = "subnets",
+        .help = "also move the hosts of the network's subnets, each into the subnet with the same "
+                "offset and size",
+        .needs = "keep-offset"},
+       whole_host_option("move"),
        {"vrf", 0, "VRF", "VRF that the hosts are in before the move"},
        {"to-vrf", 0, "VRF", "VRF of the destination (default: the VRF of the hosts)"},
        where,
@@ -394,6 +432,9 @@ CommandResult renew(Context& context) {
   if (!id) return std::unexpected(id.error());
   boost::json::object body = fence_body(context.arguments);
   body["ttl"] = *parse_number("--ttl", context.arguments.get("ttl").value_or(""), 1, number_max);
+  if (context.arguments.has("whole-host"))
+    return send_bulk_change(
+        context, {{"op", "allocation.renew"}, {"ids", boost::json::array{*id}}, {"set", body}});
   auto answer =
       context.client.post("/allocations/" + *id + "/renew", with_dry_run(context.arguments, body));
   const bool is_lease = !answer || answer->find(R"("expires_at":null)") == std::string::npos;
@@ -414,7 +455,7 @@ std::vector<Command> lease_commands() {
         {{.name = "ALLOCATION",
           .help = "IP address, or an id such as alloc-7; of several, all or none are released",
           .repeats = true}},
-        with_bulk_options({network, fence_option("release")},
+        with_bulk_options({network, whole_host_option("release"), fence_option("release")},
                           "instead of one address, release all allocations"),
         {"ipam release 192.168.1.1", "ipam release 10.0.0.5 10.0.0.6 --vrf lab",
          "ipam release --where tag=staging --dry-run"}},
@@ -437,16 +478,21 @@ std::vector<Command> lease_commands() {
       {{"allocation edit",
         "Edit an allocation. To clear a field, give an empty value, as in --description ''.",
         {{"ALLOCATION", "the allocation, given by its IP address or by an id such as alloc-7"}},
-        with_bulk_edit_options(with_attribute_options({
-         {"hostname", 'H', "NAME", "new hostname"},
-         {"description", 'd', "TEXT", "new description"},
-         {"tags", 't', "A,B", "replace all tags with these, separated by commas"},
-         metadata_option("metadata to change; a KEY without a value is removed"),
-         {"ttl", 'T', "SECONDS", "make it a lease that expires after this time, such as 90 or 2h"},
-         {"permanent", 0, "", "remove the expiry time of a lease"},
-         {"unique-hostname", 0, "", "fail if the hostname is already used in this network"},
-         network,
-         fence_option("edit")}, "new "), "instead of one allocation, edit all allocations"),
+        with_bulk_edit_options(
+            with_attribute_options(
+                {{"hostname", 'H', "NAME", "new hostname"},
+                 {"description", 'd', "TEXT", "new description"},
+                 {"tags", 't', "A,B", "replace all tags with these, separated by commas"},
+                 metadata_option("metadata to change; a KEY without a value is removed"),
+                 {"ttl", 'T', "SECONDS",
+                  "make it a lease that expires after this time, such as 90 or 2h"},
+                 {"permanent", 0, "", "remove the expiry time of a lease"},
+                 {"unique-hostname", 0, "", "fail if the hostname is already used in this network"},
+                 network,
+                 whole_host_option("edit"),
+                 fence_option("edit")},
+                "new "),
+            "instead of one allocation, edit all allocations"),
         {"ipam allocation edit alloc-7 -H web-02 --metadata rack=8,room",
          "ipam allocation edit 192.168.1.1 -d \"\""}},
        check_allocation_edit,
@@ -460,7 +506,8 @@ std::vector<Command> lease_commands() {
           true}},
         move_options(),
         {"ipam move 10.0.1.0/24 --to 10.0.2.0/24 --keep-offset --dry-run",
-         "ipam move 10.0.1.5 10.0.1.6 --to 10.0.2.0/24", "ipam move 10.0.1.5 --to 10.0.2.50"}},
+         "ipam move 10.0.1.5 10.0.1.6 --to 10.0.2.0/24", "ipam move 10.0.1.5 --to 10.0.2.50",
+         "ipam move 10.1.0.0/16 --to 10.2.0.0/16 --keep-offset --subnets"}},
        check_move,
        move_hosts},
       {{"lease renew",
@@ -471,7 +518,9 @@ std::vector<Command> lease_commands() {
             {{"ttl", 'T', "SECONDS",
               "time until the lease expires, in seconds or with a unit, such as 90, 15m, 2h or "
               "30d"},
-             network, fence_option("renew")}),
+             network,
+             whole_host_option("renew"),
+             fence_option("renew")}),
         {"ipam lease renew alloc-7 -T 3600", "ipam lease renew 192.168.1.1 -T 60 --fence 7"}},
        check_renew,
        renew},

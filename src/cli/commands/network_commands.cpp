@@ -112,6 +112,7 @@ OptionSpec nesting_option() {
 
 std::vector<OptionSpec> with_vrf_and_model(std::vector<OptionSpec> options) {
   options.push_back(like_option());
+  options.push_back(keep_vlans_option());
   options.push_back(nesting_option());
   options.push_back({"vrf", 0, "VRF",
                      "VRF to add the network to (default: the VRF named 'default')"});
@@ -496,21 +497,27 @@ std::vector<Command> network_commands() {
       {{"network carve",
         "Create subnets in the free space of a network.",
         {{"NETWORK", "the network, given as a CIDR or as an id such as net-1"}},
-        with_dry_run_option(with_place_options({
-         {"prefix-length", 'p', "N",
-          "prefix length of the new subnets, which an argument such as /29 also gives (default: "
-          "that of --like)"},
-         like_option(),
-         nesting_option(),
-         parent,
-         {"count", 'k', "N", "number of subnets to create (default 1)"},
-         {"strategy", 0, "first|best",
-          "where to place the subnets: 'first' uses the lowest free blocks, and 'best' uses the "
-          "smallest free blocks that fit",
-          {"first", "best"}},
-         {"description", 'd', "TEXT", "description of the new subnets"},
-         {.name = "reuse",
-          .help = "return the subnet that already has this description and size, and create one "
+        with_dry_run_option(with_place_options(
+            {{"prefix-length", 'p', "N",
+              "prefix length of the new subnets, which an argument such as /29 also gives "
+              "(default: "
+              "that of --like)"},
+             like_option(),
+             keep_vlans_option(),
+             nesting_option(),
+             parent,
+             {"count", 'k', "N", "number of subnets to create (default 1)"},
+             {"strategy",
+              0,
+              "first|best",
+              "where to place the subnets: 'first' uses the lowest free blocks, and 'best' uses "
+              "the "
+              "smallest free blocks that fit",
+              {"first", "best"}},
+             {"description", 'd', "TEXT", "description of the new subnets"},
+             {.name = "reuse",
+              .help =
+                  "return the subnet that already has this description and size, and create one "
                   "only if there is none",
           .needs = "description"},
          {"tags", 't', "A,B", "tags, separated by commas"},

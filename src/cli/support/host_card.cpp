@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <utility>
 #include <vector>
@@ -10,8 +11,10 @@
 #include "cli/common/object_text.hpp"
 #include "cli/common/shown_time.hpp"
 #include "cli/support/lookup.hpp"
+#include "cli/support/nat_columns.hpp"
 #include "cli/support/object_facts.hpp"
 #include "ipam/model/address.hpp"
+#include "ipam/model/addresses/nat.hpp"
 #include "ipam/model/attributes.hpp"
 #include "ipam/model/timestamp.hpp"
 
@@ -24,6 +27,8 @@ struct KnownAddress {
   boost::json::object host = {};
   boost::json::object reservation = {};
   boost::json::object seen = {};
+  boost::json::array twins = {};
+  boost::json::array nat = {};
   bool is_silent = false;
 };
 
@@ -31,7 +36,9 @@ KnownAddress known_of_response(const boost::json::object& address) {
   return {client::object_of(client::member(address, "network")),
           client::object_of(client::member(address, "allocation")),
           client::object_of(client::member(address, "reservation")),
-          client::object_of(client::member(address, "observation"))};
+          client::object_of(client::member(address, "observation")),
+          client::elements_of(client::member(address, "twins")),
+          client::elements_of(client::member(address, "nat"))};
 }
 
 bool is_active_host(const boost::json::object& host) {
@@ -138,6 +145,10 @@ void add_reservation_fact(Card& card, const boost::json::object& reservation) {
                                   " "));
 }
 
+std::string twin_text(const boost::json::value& twin) {
+  return fmt::format("{} ({})", text_of(twin, "ip"), text_of(twin, "id"));
+}
+
 // `more` has the facts that only one command shows.
 Card known_host_card(Context& context, const KnownAddress& known, const std::string& subject,
                      const std::vector<std::pair<std::string, std::string>>& more = {}) {
@@ -159,13 +170,19 @@ Card known_host_card(Context& context, const KnownAddress& known, const std::str
       card.fact(std::string(one.label), text_of(host, one.name));
   add_sighting(card, known);
   if (is_active && !expiry.empty()) card.alert(fmt::format("The lease expires at {}.", expiry));
-  card.fact(is_active ? "Since" : "From", shown_time(text_of(host, "allocated_at")));
+  const std::string since = shown_time(text_of(host, "allocated_at"));
+  const std::string first = shown_time(text_of(host, "first_allocated_at"));
+  card.fact(is_active ? "Since" : "From", since);
+  if (first != since) card.fact("First allocated", first);
   if (!is_active) card.fact("Until", end.empty() ? expiry : end);
   if (!is_active && !end.empty() && expiry != end) card.fact("Lease until", expiry);
+  for (const boost::json::value& twin : known.twins) card.fact("Twin", twin_text(twin));
   for (const auto& [title, value] : more) card.fact(title, value);
   std::vector<std::string_view> shown_keys;
   if (!text_of(host, "mac").empty()) shown_keys.emplace_back("mac");
+  if (!known.nat.empty()) shown_keys.append_range(std::array{ipam::nat_key, ipam::nat_netbox_key});
   add_entered_facts(context, card, "allocation", host, shown_keys, known.network);
+  card.table("NAT:", nat_columns_for_people(), known.nat);
   return card;
 }
 
@@ -174,6 +191,7 @@ std::string vacated_text(const boost::json::object& range) {
   std::string_view origin = "belonged to a host that has moved";
   if (cause == "gateway") origin = "was a gateway";
   if (cause == "pool") origin = "left a DHCP pool";
+  if (cause == "nat") origin = "was in a NAT mapping";
   return fmt::format("The address {}, and is vacated through {}.", origin,
                      text_of(range, "last_day"));
 }
@@ -195,6 +213,7 @@ Card unallocated_card(Context& context, const boost::json::object& address,
   if (vacated.is_object()) card.alert(vacated_text(vacated.get_object()));
   if (!known.reservation.empty())
     add_entered_facts(context, card, "reservation", known.reservation, {}, known.network);
+  card.table("NAT:", nat_columns_for_people(), known.nat);
   const std::string vrf = text_unless("vrf", "default")(known.network);
   const std::string in_vrf = vrf.empty() ? "" : shell_option("vrf", vrf);
   if (vacated.is_object() && known.seen.empty())
@@ -234,8 +253,10 @@ Card detailed_host_card(Context& context, const boost::json::object& host) {
   if (is_active_host(host) && known.network.contains("vrf")) {
     const auto address = get_object(context, "/addresses/" + text_of(host, "ip"),
                                     {{"vrf", text_of(known.network, "vrf")}, {"limit", "1"}});
-    if (address) known.reservation = client::object_of(client::member(*address, "reservation"));
-    if (address) known.seen = client::object_of(client::member(*address, "observation"));
+    if (address) {
+      const KnownAddress more = known_of_response(*address);
+      known = {known.network, host, more.reservation, more.seen, more.twins, more.nat};
+    }
     known.is_silent = is_silent_host(context, known);
   }
   return known_host_card(
@@ -246,6 +267,14 @@ Card detailed_host_card(Context& context, const boost::json::object& host) {
 Card hosts_card(Context& context, const boost::json::array& hosts) {
   const boost::json::object& first = hosts.at(0).as_object();
   if (hosts.size() == 1) return host_card(context, first);
+  if (first.contains("twin")) {
+    const boost::json::object& twin = hosts.at(1).as_object();
+    const boost::json::object network = network_of_record(context, twin);
+    return known_host_card(context, {network_of_record(context, first), first}, address_text(first),
+                           {{"Twin", twin_text(twin)},
+                            {"Twin network", text_of(network, "cidr")},
+                            {"Twin gateway", text_of(network, "gateway")}});
+  }
   // The allocations of one request differ only in their addresses and IDs.
   KnownAddress known{network_of_record(context, first), first};
   for (const char* const key : {"id", "ip"}) known.host.erase(key);

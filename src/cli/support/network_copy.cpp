@@ -156,11 +156,19 @@ OptionSpec like_option() {
           "or an id. Its hosts are not copied, and other options override its values"};
 }
 
+OptionSpec keep_vlans_option() {
+  return {
+      .name = "keep-vlans",
+      .help = "for renumbering: copy every subnet with its VLAN, site, tenant and other metadata",
+      .needs = "like"};
+}
+
 ResponseBody post_networks(Context& context, const std::string& path, boost::json::object& body) {
   const auto model = context.arguments.get("like");
   if (model) {
     body["like"] = *model;
   }
+  if (context.arguments.has("keep-vlans")) body["keep_vlans"] = true;
   return context.client.post(path, with_dry_run(context.arguments, body));
 }
 

@@ -9,6 +9,7 @@
 namespace cli {
 
 OptionSpec like_option();
+OptionSpec keep_vlans_option();
 
 // Sends a request that creates networks, with the values of --like and --dry-run. The server
 // finds the model, so that the lookup and the copy are one write.

@@ -56,6 +56,8 @@ struct BulkWords {
     return fmt::format("{} {}{}", count, noun, count == "1" ? "" : "s");
   }
 
+  std::string done() const { return fmt::format("{}{}d", verb, verb.ends_with('e') ? "" : "e"); }
+
   std::string_view noun;
   std::string_view verb;
 };
@@ -138,12 +140,13 @@ CommandResult print_bulk_report(Context& context, const BulkWords& words,
   TRY(const auto report, context.client.object(answer));
   const std::string count = text_of(report, "count");
   const std::string revision = text_of(report, "revision");
-  std::string message = fmt::format("{} {}d successfully", words.objects(count), words.verb);
+  std::string message = fmt::format("{} {} successfully", words.objects(count), words.done());
   std::string ids;
   if (count == "0") {
     message = fmt::format("No {}s match, so nothing was changed", words.noun);
   } else if (revision.empty()) {
-    message = fmt::format("Nothing was changed; {} would be {}d", words.objects(count), words.verb);
+    message =
+        fmt::format("Nothing was changed; {} would be {}", words.objects(count), words.done());
     ids = piped::line("IDs", text_of(report, "ids"));
   }
   const auto table = [&](bool has_id_last) {
@@ -421,6 +424,7 @@ CommandResult change_matching_vlans(Context& context, boost::json::object fields
 CommandResult send_bulk_change(Context& context, boost::json::object body) {
   const Arguments& arguments = context.arguments;
   const std::string op = text_of(body, "op");
+  if (arguments.has("whole-host")) body["whole_host"] = true;
   if (body.contains("ids") || needs_no_confirmation(arguments))
     return send_bulk(context, BulkWords(op), with_dry_run(arguments, body));
   return confirm_and_send(context, BulkWords(op), std::move(body));

@@ -190,6 +190,7 @@ void AddressPlan::take(NetworkState& state, U128 first, U128 last) {
   const auto take_cached = [first, last](const Unobserved& cache) {
     if (cache.unvacated) take_runs(*cache.unvacated, first, last);
     if (cache.set) take_runs(*cache.set, first, last);
+    if (cache.unnamed) take_runs(*cache.unnamed, first, last);
   };
   take_cached(state.unobserved);
   if (!state.withheld) return state.free.take(first, last);
@@ -244,6 +245,7 @@ void AddressPlan::move_gateway(NetworkState& state, const std::optional<Address>
 }
 
 void AddressPlan::put_vrf(Vrf vrf) {
+  ++nat_epoch_;
   const VrfId id = vrf.id;
   const auto [it, is_new] = vrfs_.try_emplace(id, VrfState{vrf});
   if (is_new) {
@@ -261,6 +263,7 @@ void AddressPlan::put_vrf(Vrf vrf) {
 }
 
 void AddressPlan::remove_vrf(VrfId id) {
+  ++nat_epoch_;
   const auto it = vrfs_.find(id);
   ASSERT(it != vrfs_.end() && it->second.tree.size() == 0 && id != vrf_default);
   for (const Family family : {Family::ipv4, Family::ipv6}) {
@@ -412,6 +415,7 @@ void AddressPlan::add_allocation(const Allocation& allocation) {
     state.hostnames->emplace(hash_of(allocation.hostname), id);
   if (allocation.expires_at) leases_.insert({*allocation.expires_at, id});
   catalog_.add_terms(allocation);
+  if (allocation.extras) index_nat(nullptr, &allocation);
   note_changed(ObjectKind::allocation, state, allocation.first);
   journal_.note([id](AddressPlan& plan) { plan.remove_allocation(id); });
 }
@@ -440,6 +444,7 @@ void AddressPlan::replace_allocation(const Allocation& allocation) {
   state.allocations.replace(after);  // while the one before can still be read
   allocations_.replace(after);
   if (text_index_) text_index_->note_write(id, after);
+  if (before.extras || allocation.extras) index_nat(&before, &allocation);
   if (finding_index_ && planned_mac_of(before) != planned_mac_of(allocation))
     forget_findings(state.network.vrf, allocation.first, allocation.last);
   if (journal_.is_open())
@@ -465,6 +470,8 @@ Allocation AddressPlan::remove_allocation(AllocationId id) {
   forget_findings(state.network.vrf, removed.first, removed.last);
   state.allocated -= removed.last.value - removed.first.value + 1;
   --vrfs_.at(state.network.vrf).allocation_count;
+  // The index must not keep an allocation that is gone, because give_back() reads it.
+  if (removed.extras) index_nat(&removed, nullptr);
   give_back(state, removed.first.value, removed.last.value);
   if (state.hostnames && !removed.hostname.empty())
     state.hostnames->erase({hash_of(removed.hostname), id});

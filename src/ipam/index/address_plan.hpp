@@ -22,6 +22,7 @@
 #include "ipam/index/address_set.hpp"
 #include "ipam/index/catalog/catalog.hpp"
 #include "ipam/index/former_owners.hpp"
+#include "ipam/index/lookups/nat_index.hpp"
 #include "ipam/index/lookups/network_order.hpp"
 #include "ipam/index/lookups/recent_changes.hpp"
 #include "ipam/index/observations/departure_table.hpp"
@@ -118,6 +119,8 @@ class AddressPlan {
   // REQUIRES: the network is one of this plan.
   NetworkContext context(const Network& network) const;
   PackedAllocation allocation(AllocationId id) const;  // none: it is not active
+  // Returns the active allocation of the host that began with `first`, if it has one.
+  PackedAllocation allocation_of_host(AllocationId first) const;
   // What it says of the networks within is that of the network alone.
   NetworkStats stats(const NetworkState& state) const;
   // The same for the decisions on thresholds, to which a vacated address is available. Its total
@@ -136,11 +139,19 @@ class AddressPlan {
   // first call for a network, and the first one on each day, take O(observations and vacated ranges
   // in it), and the others O(1).
   const AddressSet& allocatable(const NetworkState& state) const;
+  // Is like allocatable(), but also leaves out the outside addresses of NAT entries. Those still
+  // count as free in all figures.
+  const AddressSet& unnamed(const NetworkState& state) const;
   // Is like allocatable(), but ignores the observations.
   const AddressSet& unvacated(const NetworkState& state) const;
   // These do the same for the withheld addresses that nobody has. REQUIRES: `state.withheld`.
   const AddressSet& allocatable_withheld(const NetworkState& state) const;
   const AddressSet& unvacated_withheld(const NetworkState& state) const;
+  const AddressSet& unnamed_withheld(const NetworkState& state) const;
+
+  const NatIndex& nat() const { return nat_; }
+  // It rises whenever NAT entries may have come to mean addresses of another VRF.
+  std::uint64_t nat_epoch() const { return nat_epoch_; }
   // Sets the replicated clock, which decides what is recently observed or vacated.
   void set_time(TimeMs now) { today_ = day_of(now); }
   Day today() const { return today_; }
@@ -340,6 +351,8 @@ class AddressPlan {
   // Must be called after addresses of this range became free or withheld, or their observations
   // changed.
   void refresh_unobserved(const NetworkState& state, U128 first, U128 last) const;
+  // Must follow the change of an allocation. Either version may be nullptr.
+  void index_nat(const Allocation* before, const Allocation* after);
   void after_observation(const NetworkState& state, const Address& address) const;
   // Removes the range that begins where `place` does, and adds `place` if `is_put` is true.
   void replace_vacated(VacatedRange place, bool is_put);
@@ -379,6 +392,8 @@ class AddressPlan {
   std::shared_ptr<TextIndex> text_index_;
   std::shared_ptr<FindingIndex> finding_index_;
   UsageIndex usage_{*this};
+  NatIndex nat_{*this};
+  std::uint64_t nat_epoch_ = 1;
   std::uint64_t steps_ = 0;
   Revision revision_{UINT64_MAX};  // while the plan is loaded: later than any
 };

@@ -115,6 +115,7 @@ const Network& AddressPlan::resize_network(NetworkId id, const Prefix& prefix) {
 }
 
 void AddressPlan::move_network(NetworkId id, VrfId vrf) {
+  ++nat_epoch_;
   const Prefix prefix = networks_.at(id).network.prefix;
   const VrfId before = networks_.at(id).network.vrf;
   PrefixTree<NetworkState>& from = vrfs_.at(before).tree;

@@ -15,16 +15,6 @@ namespace {
 // What write_address_value() wrote is read as a number in its place.
 static_assert(std::endian::native == std::endian::little);
 
-// A varint that we wrote ourselves; moves on to what is behind it.
-std::uint64_t read_varint(const char*& at) {
-  std::uint64_t value = 0;
-  for (int shift = 0;; shift += 7) {
-    const auto byte = static_cast<unsigned char>(*at++);
-    value |= static_cast<std::uint64_t>(byte & 0x7f) << shift;
-    if (byte < 0x80) return value;
-  }
-}
-
 base::BytesView rest_at(const char* at) {
   const std::uint64_t size = read_varint(at);
   return {at, size};
@@ -63,11 +53,6 @@ U128 PackedAllocation::address_at(std::size_t offset) const {
   return value;
 }
 
-AllocationId PackedAllocation::id() const {
-  const char* at = after_addresses();
-  return AllocationId(read_varint(at));
-}
-
 NetworkId PackedAllocation::network_id() const {
   const char* at = after_addresses();
   read_varint(at);
@@ -92,7 +77,8 @@ TimeMs PackedAllocation::allocated_at() const {
 }
 
 // The rest: hostname; time and revision as varints; then, where the flags say so, description,
-// tags, AllocationExtras, the end of its lease and the time of its last edit as varints.
+// tags, AllocationExtras, the end of its lease and the time of its last edit as varints, and
+// HostOrigin.
 void PackedAllocation::unpack(Allocation& allocation) const {
   const std::uint8_t has = flags();
   allocation.first = first();
@@ -116,6 +102,12 @@ void PackedAllocation::unpack(Allocation& allocation) const {
   allocation.expires_at = std::nullopt;
   if (has & has_expiry) allocation.expires_at = static_cast<TimeMs>(reader.varint());
   allocation.updated_at = has & has_update_time ? static_cast<TimeMs>(reader.varint()) : 0;
+  allocation.origin = {};
+  if (has & has_origin) {
+    HostOrigin origin;
+    get(reader, origin);
+    allocation.origin.set(origin);
+  }
   allocation.status = AllocationStatus::allocated;
   allocation.released_at = std::nullopt;
   ASSERT(reader.at_end());
@@ -180,6 +172,10 @@ PackedAllocation AllocationTable::make(const Allocation& allocation) {
   if (allocation.updated_at != 0) {
     flags |= Packed::has_update_time;
     rest.varint(static_cast<std::uint64_t>(allocation.updated_at));
+  }
+  if (allocation.origin) {
+    flags |= Packed::has_origin;
+    put(rest, *allocation.origin);
   }
   if (allocation.last != allocation.first) flags |= Packed::is_block;
   base::Encoder whole;

@@ -11,6 +11,16 @@
 
 namespace ipam {
 
+// A varint that we wrote ourselves; moves on to what is behind it.
+inline std::uint64_t read_varint(const char*& at) {
+  std::uint64_t value = 0;
+  for (int shift = 0;; shift += 7) {
+    const auto byte = static_cast<unsigned char>(*at++);
+    value |= static_cast<std::uint64_t>(byte & 0x7f) << shift;
+    if (byte < 0x80) return value;
+  }
+}
+
 class StoredTexts;
 
 // A handle of one: as small as a pointer, copied freely, valid while the table has the allocation
@@ -28,7 +38,11 @@ class PackedAllocation {
     return {family(), address_at(flags() & is_block ? 1 + address_bytes() : 1)};
   }
   U128 first_value() const { return address_at(1); }
-  AllocationId id() const;
+  // This is inline, because each step of a search by id calls it.
+  AllocationId id() const {
+    const char* at = after_addresses();
+    return AllocationId(read_varint(at));
+  }
   NetworkId network_id() const;
   std::string_view hostname() const;
   TimeMs allocated_at() const;
@@ -53,6 +67,7 @@ class PackedAllocation {
   static constexpr std::uint8_t has_extras = 16;
   static constexpr std::uint8_t has_expiry = 32;
   static constexpr std::uint8_t has_update_time = 64;
+  static constexpr std::uint8_t has_origin = 128;
 
   explicit PackedAllocation(const char* bytes) : bytes_(bytes) {}
   std::uint8_t flags() const { return static_cast<std::uint8_t>(*bytes_); }

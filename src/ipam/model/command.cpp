@@ -41,6 +41,7 @@ bool is_known_in(unsigned version, const CommandBody& body) {
 
 bool is_known_in(unsigned version, const Reference& reference) {
   if (reference.into == OperationField::like) return rules_of(version).networks_have_models;
+  if (reference.into == OperationField::twin_of) return rules_of(version).has_twins;
   return rules_of(version).has_vlans_and_labels || reference.into != OperationField::vlan;
 }
 

@@ -80,10 +80,11 @@ enum class OperationField : std::uint8_t {
   cidr = 3,
   ip = 4,
   vrf = 5,
-  vlan = 6,  // from version 3 on
-  like = 7,  // from version 10 on
+  vlan = 6,     // from version 3 on
+  like = 7,     // from version 10 on
+  twin_of = 8,  // from version 14 on
 };
-inline constexpr OperationField operation_field_last = OperationField::like;
+inline constexpr OperationField operation_field_last = OperationField::twin_of;
 constexpr bool is_valid(OperationField field) {
   return field >= OperationField::id && field <= operation_field_last;
 }

@@ -204,6 +204,18 @@ struct NetworkExtras {
   friend bool operator==(const NetworkExtras&, const NetworkExtras&) = default;
 };
 
+// The networks that had a network's hosts before a split, a merge or an undone deletion. Its
+// forecast also counts the allocations that ended in them.
+struct FormerNetworks {
+  static constexpr std::size_t ids_max = 16;
+
+  std::vector<NetworkId> ids = {};  // in ascending order
+  TimeMs since = 0;                 // The oldest of them was created at this time.
+
+  static void fields(auto& it, auto visit) { visit(it.ids, it.since); }
+  friend bool operator==(const FormerNetworks&, const FormerNetworks&) = default;
+};
+
 struct Network {
   NetworkId id;
   Prefix prefix;
@@ -218,6 +230,7 @@ struct Network {
   base::Boxed<NetworkExtras> extras = {};
   // The edits after this time have given it no further addresses. 0 stands for its last change.
   TimeMs same_range_since = 0;
+  base::Boxed<FormerNetworks> former = {};
 
   NetworkStatus status() const { return extras ? extras->status : NetworkStatus::active; }
   std::optional<Address> gateway() const { return extras ? extras->gateway : std::nullopt; }
@@ -226,6 +239,7 @@ struct Network {
   static void fields(auto& it, auto visit) {
     visit(it.id, it.prefix, it.description, it.tags, it.created_at, it.updated_at, it.revision,
           it.quarantine_seconds, it.vrf, it.extras, base::since(14, it.same_range_since));
+    visit(base::since(14, it.former));
   }
   friend bool operator==(const Network&, const Network&) = default;
 };
@@ -249,6 +263,15 @@ constexpr bool is_valid(AllocationStatus status) {
 // Rises each time an address is handed out, whichever: the number of the id does just that.
 inline std::uint64_t fence_of(AllocationId id) { return id.value(); }
 
+// A move or an undo gives a host a new allocation, which names the host's first one.
+struct HostOrigin {
+  AllocationId first = {};
+  TimeMs since = 0;
+
+  static void fields(auto& it, auto visit) { visit(it.first, it.since); }
+  friend bool operator==(const HostOrigin&, const HostOrigin&) = default;
+};
+
 // One address, or one contiguous block as one record (first < last).
 struct Allocation {
   AllocationId id;
@@ -266,13 +289,16 @@ struct Allocation {
   Revision revision;
   base::Boxed<AllocationExtras> extras = {};
   TimeMs updated_at = 0;  // It is 0 until an edit or a move. A renewal does not set it.
+  base::Boxed<HostOrigin> origin = {};  // It is absent in a host's first allocation.
 
   std::uint64_t fence() const { return fence_of(id); }
+  // All allocations of one host return the same value.
+  HostOrigin host() const { return origin ? *origin : HostOrigin{id, allocated_at}; }
 
   static void fields(auto& it, auto visit) {
     visit(it.id, it.network_id, it.first, it.last, it.hostname, it.description, it.tags, it.status,
           it.allocated_at, it.expires_at, it.released_at, it.revision, it.extras,
-          base::since(4, it.updated_at));
+          base::since(4, it.updated_at), base::since(14, it.origin));
   }
   friend bool operator==(const Allocation&, const Allocation&) = default;
 };

@@ -14,6 +14,8 @@ void clear_identity(Object& object) {
   if constexpr (requires { object.updated_at; }) object.updated_at = 0;
   if constexpr (requires { object.allocated_at; }) object.allocated_at = 0;
   if constexpr (requires { object.same_range_since; }) object.same_range_since = 0;
+  if constexpr (requires { object.former; }) object.former = {};
+  if constexpr (requires { object.origin; }) object.origin = {};
 }
 
 }  // namespace

@@ -179,16 +179,17 @@ std::string detail_for_row(const Error& error) {
 ErrorFacts facts_of(const Error& error) {
   const std::string detail = detail_for_users(error);
   ErrorFacts facts;
+  const auto note_force = [&] {
+    facts.can_force = detail.ends_with("set force: true");
+    if (facts.can_force) facts.summary = detail.substr(0, detail.rfind("; "));
+  };
   switch (error.code) {
     case ErrorCode::address_not_usable:
     case ErrorCode::address_in_quarantine:
     case ErrorCode::address_reserved:
     case ErrorCode::network_not_active:
-    case ErrorCode::network_in_the_way:
-      facts.can_force = detail.ends_with("set force: true");
-      if (facts.can_force) facts.summary = detail.substr(0, detail.rfind("; "));
-      break;
-    case ErrorCode::address_in_use:
+    case ErrorCode::network_in_the_way: note_force(); break;
+    case ErrorCode::address_in_use: note_force(); [[fallthrough]];
     case ErrorCode::hostname_in_use:
     case ErrorCode::child_holds_allocations: facts.holder = last_id_in(detail, "alloc-"); break;
     case ErrorCode::allocation_in_the_way:

@@ -216,6 +216,11 @@ struct Rules {
   // A copy takes the one site of its model's subnets, and repeats VLANs that have no group.
   bool models_need_no_site = version >= 14;
   bool teams_know_spare_vlans = version >= 14;  // See rules/access/vlan_owner.hpp.
+  bool hosts_keep_identity = version >= 14;     // See HostOrigin.
+  bool forecasts_follow_hosts = version >= 14;  // See FormerNetworks.
+  bool nat_is_checked = version >= 14;          // See rules/addresses/nat_rules.hpp.
+  bool has_twins = version >= 14;               // See rules/addresses/twins.hpp.
+  bool moves_check_offsets = version >= 14;     // See rules/addresses/computed_moves.hpp.
 };
 
 // No rule holds in version 0, and all of them hold in a version after the latest.

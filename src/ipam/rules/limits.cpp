@@ -119,6 +119,8 @@ Checked check_options(const Allocate& command, const AllocateOptions& options) {
     return std::unexpected(invalid("reuse needs a hostname"));
   if (options.reuses && options.scattered)
     return std::unexpected(invalid("reuse cannot be combined with contiguous: false"));
+  if (options.twin_of && (command.count != 1 || options.scattered || command.where))
+    return std::unexpected(invalid("twin_of allocates one address, and cannot be used with where"));
   if (options.force && !options.ip) return std::unexpected(invalid("force needs an ip"));
   if (options.overrides != Overrides() && !options.ip)
     return std::unexpected(invalid("override needs an ip"));

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "ipam/rules/addresses/computed_moves.hpp"
 #include "ipam/rules/addresses/earlier_moves.hpp"
 #include "ipam/rules/addresses/host_moves.hpp"
 #include "ipam/rules/addresses/live_hosts.hpp"
@@ -121,10 +122,9 @@ struct Assign {
       command.network = std::get<Prefix>(value);
       return true;
     }
-    if (into != OperationField::ip) return false;
+    if (into != OperationField::ip && into != OperationField::twin_of) return false;
     AllocateOptions options = command.options.value_or_default();
-    options.ip.emplace();
-    const bool is_put = put(*options.ip);
+    const bool is_put = into == OperationField::ip ? put(options.ip) : put(options.twin_of);
     command.options.set(std::move(options));
     return is_put;
   }
@@ -255,11 +255,15 @@ Checked Decision::check_cost() {
 }
 
 Outcome Decision::decide(const Transaction& command) {
+  if (rules.moves_check_offsets)
+    if (auto checked = check_computed_moves(plan, command); !checked) return checked.error();
   Attempt attempt(*this);
   Outcomes outcomes;
   outcomes.of_operations.reserve(command.operations.size());
-  changes.reserve(changes.size() + changes_per_operation * command.operations.size() +
-                  changes_per_key);
+  // An import decides a transaction for each host that it moves.
+  if (changes.capacity() <= changes_per_operation + changes_per_key)
+    changes.reserve(changes.size() + changes_per_operation * command.operations.size() +
+                    changes_per_key);
   EarlierChoices choices;
   earlier_choices = &choices;
   ReleasedRanges freed;
@@ -280,6 +284,8 @@ Outcome Decision::decide(const Transaction& command) {
           traces_of_adjacent_move(*this, operation.body, command.operations[next].body);
     const auto affordable = check_cost();
     const bool is_move = moved.copies[outcomes.of_operations.size()];
+    const auto stated = moved.stated.find(outcomes.of_operations.size());
+    moved.moving = stated != moved.stated.end() ? stated->second : AllocationId();
     Outcome outcome = !affordable
                           ? Outcome(affordable.error())
                           : decide_operation(*this, operation, outcomes.of_operations, is_move);

@@ -9,6 +9,7 @@
 
 #include "ipam/model/catalog/field_values.hpp"
 #include "ipam/model/catalog/named_vlan.hpp"
+#include "ipam/rules/addresses/nat_rules.hpp"
 #include "ipam/rules/catalog/vlan_naming.hpp"
 #include "ipam/rules/fields/definitions.hpp"
 #include "ipam/rules/limits.hpp"
@@ -130,6 +131,7 @@ void Undoing::check_preconditions() {
         conflict(*reversal.earlier, "has already been restored");
     } else if (reversal.if_revision && !is_visible) {
       const bool is_allocation = reversal.id.kind == ObjectKind::allocation;
+      if (is_allocation && !now && check_moved_host(reversal, false)) continue;
       conflict(fmt::format("{} has since been {}", to_string(reversal.id),
                            is_allocation ? "released, or has expired" : "deleted"));
     } else if (now && !reversal.later && revision_of(*now) != reversal.if_revision) {
@@ -173,6 +175,12 @@ std::uint64_t Undoing::number_now(const ObjectId& id) const {
 }
 
 void Undoing::put_vrfs() {
+  // The write has rewritten the hosts that it knew, and the undo lists those.
+  std::map<std::string, std::string> names;
+  for (const Step& step : steps_of(ObjectKind::vrf))
+    if (step.now && step.target && step.current<Vrf>()->name != step.earlier<Vrf>()->name)
+      names.emplace(step.current<Vrf>()->name, step.earlier<Vrf>()->name);
+  status_ = rename_nat_vrfs(decision_, names, listed_);
   // Temporarily rename each VRF to its id, so that the real names become free. The temporary names
   // cannot collide, because users cannot give a VRF a name that looks like an id.
   for (const Step& step : steps_of(ObjectKind::vrf)) {
@@ -333,7 +341,8 @@ Outcome Undoing::run() {
        {&Undoing::check_preconditions, &Undoing::check_ranges_keep_vrf, &Undoing::put_vrfs,
         &Undoing::inherit_quarantine_periods, &Undoing::note_pool_peaks, &Undoing::take_out_ranges,
         &Undoing::take_out_networks, &Undoing::put_networks, &Undoing::put_ranges,
-        &Undoing::remove_vrfs, &Undoing::put_catalog, &Undoing::check_records_unused}) {
+        &Undoing::check_nat_entries, &Undoing::remove_vrfs, &Undoing::put_catalog,
+        &Undoing::check_records_unused}) {
     (this->*phase)();
     if (!status_) return status_.error();
     if (conflict_count_ == 0) continue;
@@ -342,6 +351,7 @@ Outcome Undoing::run() {
     return Error{ErrorCode::undo_conflict, conflicts_};
   }
   peaks_.carry(decision_);
+  warn_of_lost_peaks();
   warn_of_freed_gateways();
   warn_of_shorter_periods();
   warn_of_later_hosts();

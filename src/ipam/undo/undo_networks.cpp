@@ -7,6 +7,7 @@
 #include "ipam/rules/addresses/gateways.hpp"
 #include "ipam/rules/addresses/moved_observations.hpp"
 #include "ipam/rules/addresses/vacating.hpp"
+#include "ipam/rules/networks/former_networks.hpp"
 #include "ipam/rules/networks/tenants.hpp"
 #include "ipam/rules/records/change_times.hpp"
 #include "ipam/undo/undoing.hpp"
@@ -20,15 +21,26 @@ bool has_same_place(const Network& a, const Network& b) {
 
 // Returns the range from the network's first host or DHCP pool to its last.
 std::optional<AddressRange> span_of_hosts(const NetworkState& state) {
-  std::optional<AddressRange> span;
-  if (!state.allocations.empty())
-    span = AddressRange{(*state.allocations.begin()).first(), (*--state.allocations.end()).last()};
+  std::optional<AddressRange> span = span_of_allocations(state);
   if (!state.withheld) return span;
   for (const auto& entry : state.withheld->reservations)
     if (const Reservation& pool = *entry.second; is_dhcp_pool(pool))
       span = span ? AddressRange{std::min(span->first, pool.first), std::max(span->last, pool.last)}
                   : AddressRange{pool.first, pool.last};
   return span;
+}
+
+bool has_leases_in_pools(const AddressPlan& plan, const NetworkState& state) {
+  bool is_found = false;
+  if (!state.withheld) return is_found;
+  const VrfId vrf = state.network.vrf;
+  for (const auto& [first, pool] : state.withheld->reservations)
+    if (is_dhcp_pool(*pool) && !is_found)
+      plan.observations().visit(vrf, pool->first, pool->last.value, [&](PackedObservation one) {
+        is_found = (one.unpacked(vrf).evidence & seen_as_lease) != 0;
+        return !is_found;
+      });
+  return is_found;
 }
 
 // Returns true if there are still hosts or DHCP pools in the prefix of a deleted network.
@@ -254,6 +266,7 @@ void Undoing::take_out_networks() {
       plan_.put_pool_use(peaks);  // The network returns with the same id.
       continue;
     }
+    removed_networks_.emplace(std::pair(now->vrf, now->prefix), now);
     decision_.changes.push_back(NetworkDeleted{now->id, now->vrf});
     audit(step, *now);
   }
@@ -278,6 +291,31 @@ bool Undoing::make_room_for(const Network& network) {
   return true;
 }
 
+// A restored network continues its earlier self, and the pieces into which the write had split it.
+void Undoing::continue_forecast_of(const Step& step, Network& restored) {
+  std::vector<Network> earlier(2, restored);
+  earlier.back().id = NetworkId(step.reversal->id.number);
+  for (auto one = removed_networks_.lower_bound({restored.vrf, restored.prefix});
+       one != removed_networks_.end() && one->first.first == restored.vrf &&
+       restored.prefix.contains(one->first.second) && earlier.size() <= FormerNetworks::ids_max;
+       ++one)
+    earlier.push_back(*one->second);
+  continue_forecasts(decision_, restored, earlier);
+}
+
+// The peaks of a network's pools are deleted with it.
+void Undoing::warn_of_lost_peaks() {
+  if (!removed_networks_.empty()) return;
+  for (const Step& step : steps_of(ObjectKind::network)) {
+    if (step.now) continue;
+    const NetworkState& state = *plan_.network(NetworkId(number_now(step.reversal->id)));
+    if (has_leases_in_pools(plan_, state))
+      decision_.warn(fmt::format(
+          "The number of DHCP clients in {} is unknown until the next import of leases.",
+          to_string(state.network.prefix)));
+  }
+}
+
 void Undoing::put_networks() {
   for (const Step& step : steps_of(ObjectKind::network)) {
     if (!status_ || step.earlier<Network>() == nullptr) continue;
@@ -286,6 +324,7 @@ void Undoing::put_networks() {
     const bool stays = now != nullptr && has_same_place(*now, network);
     network.vrf = VrfId(number_now({ObjectKind::vrf, network.vrf.value()}));
     if (!stays && !make_room_for(network)) continue;
+    if (now == nullptr) continue_forecast_of(step, network);
     network.id = now != nullptr ? now->id : NetworkId(decision_.counters.next_network++);
     note_change(network, now != nullptr ? *now : network, decision_.counters.now,
                 decision_.version);

@@ -12,8 +12,10 @@
 #include "ipam/rules/addresses/aging.hpp"
 #include "ipam/rules/addresses/freeing.hpp"
 #include "ipam/rules/addresses/gateways.hpp"
+#include "ipam/rules/addresses/nat_rules.hpp"
 #include "ipam/rules/addresses/pool_warnings.hpp"
 #include "ipam/rules/addresses/taking.hpp"
+#include "ipam/rules/addresses/vacating.hpp"
 #include "ipam/rules/records/change_times.hpp"
 #include "ipam/undo/undoing.hpp"
 
@@ -120,6 +122,10 @@ void Undoing::take_out_ranges() {
   std::set<NetworkId> removed;
   for (const Step& step : steps_of(ObjectKind::network))
     if (step.now && !step.target) removed.insert(step.current<Network>()->id);
+  std::set<AllocationId> restored_hosts;
+  for (const Step& step : steps_of(ObjectKind::allocation))
+    if (!step.now && step.target && decision_.rules.hosts_keep_identity)
+      restored_hosts.insert(step.earlier<Allocation>()->host().first);
   for (const Step& step : steps_of(ObjectKind::allocation)) {
     const Allocation* const now = step.current<Allocation>();
     if (now == nullptr) continue;
@@ -132,7 +138,12 @@ void Undoing::take_out_ranges() {
     const bool is_name =
         is_imported_name_in_pool(plan_, *now, command_) &&
         !(decision_.rules.addresses_are_vacated && removed.contains(now->network_id));
-    end_allocation(decision_, now->id, is_name ? Ending::undo_into_pool : Ending::undo);
+    if (restored_hosts.contains(now->host().first)) {
+      returning_.emplace(now->host().first, now);
+      end_allocation(decision_, now->id, Ending::undo_of_move);
+    } else {
+      end_allocation(decision_, now->id, is_name ? Ending::undo_into_pool : Ending::undo);
+    }
     released_.insert(now->id);
     record(step, *now);
   }
@@ -405,6 +416,25 @@ void Undoing::put_reservation(const Step& step) {
   enter_dhcp_pool(decision_, reservation, enters_vrf ? nullptr : now, PoolEntry::undo);
 }
 
+// The undo of an edit fails anyway, so only `may_be_hidden` reports a host of an unreadable VRF.
+bool Undoing::check_moved_host(const Reversal& reversal, bool may_be_hidden) {
+  if (!decision_.rules.hosts_keep_identity) return false;
+  const auto* const earlier =
+      reversal.earlier ? std::get_if<Allocation>(&*reversal.earlier) : nullptr;
+  const PackedAllocation present = plan_.allocation_of_host(
+      earlier != nullptr ? earlier->host().first : AllocationId(reversal.id.number));
+  if (!present) return false;
+  if (may_use(plan_.network(present.network_id())->network.vrf))
+    conflict(fmt::format("{} has moved to {}; undo that move first",
+                         present.hostname().empty() ? to_string(reversal.id) : present.hostname(),
+                         held_range(present)));
+  else if (may_be_hidden)
+    conflict(fmt::format("{} has moved; undo that move first", to_string(reversal.id)));
+  else
+    return false;
+  return true;
+}
+
 void Undoing::put_allocation(const Step& step) {
   const Allocation* const now = step.current<Allocation>();
   Allocation allocation = *step.earlier<Allocation>();
@@ -418,9 +448,14 @@ void Undoing::put_allocation(const Step& step) {
       (now == nullptr || now->expires_at != allocation.expires_at))
     return conflict(allocation,
                     "had a lease that ran out at " + to_rfc3339(*allocation.expires_at));
+  if (now == nullptr && check_moved_host(*step.reversal, true)) return;
   if (home_for(allocation, true) == nullptr) return;
   const NetworkState& state = *plan_.network(allocation.network_id);
   const Allocation subject = allocation;
+  if (now != nullptr)
+    allocation.origin = now->origin;
+  else if (decision_.rules.hosts_keep_identity)
+    allocation.origin.set(subject.host());
   allocation.id = now != nullptr ? now->id : AllocationId(decision_.counters.next_allocation);
   allocation.allocated_at = now != nullptr ? now->allocated_at : decision_.counters.now;
   allocation.revision = decision_.revision;
@@ -440,6 +475,10 @@ void Undoing::put_allocation(const Step& step) {
   if (!take(allocation, subject, overrides)) return;
   if (now == nullptr) {
     ++decision_.counters.next_allocation;
+    resume_nat(decision_, state.network.vrf, allocation, command_.time);
+    if (returning_.contains(subject.host().first))
+      take_back_vacating(decision_, state.network.vrf, {allocation.first, allocation.last},
+                         VacatedBy::move, command_.time);
     warn_of_outer_gateways(decision_, state.network, allocation, command_.revision);
     // A restored reservation has a new id and its old date, so it may or may not be a later one.
     const Reservation* const range =
@@ -456,6 +495,25 @@ void Undoing::put_allocation(const Step& step) {
                   sentence(now != nullptr ? "Reverted" : "Allocated", allocation, state.network));
   record(step, allocation);
   if (now != nullptr) note_replacement(decision_, *now, allocation);
+}
+
+// This follows the last host, because the index lacks those that have not been put back.
+void Undoing::check_nat_entries() {
+  if (plan_.nat().empty()) return;
+  for (const Step& step : steps_of(ObjectKind::allocation)) {
+    if (!step.target) continue;
+    const Allocation host =
+        plan_.allocation(AllocationId(number_now(step.reversal->id))).unpacked();
+    const auto moved = returning_.find(host.host().first);
+    const Allocation* const before =
+        moved != returning_.end() ? moved->second : step.current<Allocation>();
+    // The undone renaming of a VRF changes nat.vrf, but no address.
+    if (before != nullptr && !plan_.nat().outside_vrf(nat_of(metadata_of(*before)), vrf_default) &&
+        !steps_of(ObjectKind::vrf).empty())
+      continue;
+    if (auto checked = check_nat(decision_, before, host, NatWriter::undo); !checked)
+      conflict(*step.target, "cannot be restored, because " + checked.error().detail);
+  }
 }
 
 void Undoing::put_ranges() {

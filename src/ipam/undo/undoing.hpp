@@ -62,6 +62,7 @@ class Undoing {
   void take_out_networks();
   void put_networks();
   void put_ranges();
+  void check_nat_entries();
   void remove_vrfs();
   void put_catalog();
   void check_records_unused();
@@ -80,6 +81,7 @@ class Undoing {
   void displace_observations(const Network& now, const Network& earlier, VrfId vrf);
   void displace(const NetworkState& state, VrfId vrf, bool is_removed);
   bool make_room_for(const Network& network);
+  void continue_forecast_of(const Step& step, Network& restored);
   void put_quarantine(const Quarantine& quarantine, const Displaced& from);
   void put_last_held(LastHeld held, VrfId vrf);
   template <class Range>
@@ -92,6 +94,9 @@ class Undoing {
   void put_reservation(const Step& step);
   void put_allocation(const Step& step);
   bool check_later_sighting(const Allocation& allocation, VrfId vrf);
+  // Reports a conflict and returns true if the host has an active allocation.
+  bool check_moved_host(const Reversal& reversal, bool may_be_hidden);
+  void warn_of_lost_peaks();
   void warn_of_freed_gateways();
   void warn_of_shorter_periods();
   void warn_of_later_hosts();
@@ -152,6 +157,9 @@ class Undoing {
   // The deleted implicit VLANs that must be recreated because a restored network belongs to them.
   std::map<VlanPlace, const Vlan*> ended_vlans_;
   std::set<AllocationId> released_;  // the allocations that this undo has released
+  // The present allocations of the hosts that this undo moves back, by the hosts' first ones.
+  std::map<AllocationId, const Allocation*> returning_;
+  std::map<std::pair<VrfId, Prefix>, const Network*> removed_networks_;
   UndoReport report_;
   // The conflict messages, one per line.
   std::string conflicts_;

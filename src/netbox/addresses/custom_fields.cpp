@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "ipam/index/catalog/catalog.hpp"
+#include "ipam/model/addresses/nat.hpp"
 #include "ipam/model/catalog/vlan.hpp"
 #include "netbox/core/handlers.hpp"
 #include "netbox/core/page.hpp"
@@ -132,6 +133,7 @@ class CustomFieldList {
   bool add_name(const std::string& name) {
     if (names_.size() >= custom_fields_max) return false;
     if (name == "prefix_length") return true;  // It holds the mask of an address or a range.
+    if (name == ipam::nat_netbox_key) return true;
     if (!display_.is_strict() || field_stored_under(name).empty()) names_.insert(name);
     return true;
   }

@@ -11,6 +11,7 @@
 #include "api/query/first_outcome.hpp"
 #include "base/ascii.hpp"
 #include "ipam/index/catalog/catalog.hpp"
+#include "ipam/model/addresses/nat.hpp"
 #include "ipam/model/released_text.hpp"
 #include "ipam/model/versions.hpp"
 #include "netbox/core/handlers.hpp"
@@ -201,6 +202,12 @@ ipam::UpdateAllocation read_address_fields(Item& item, const ipam::Allocation& b
   fields.tags = item.tags(before.tags, before.revision);
   fields.metadata = form.custom_fields(item.state, ipam::ObjectKind::allocation);
   form.pass_over({"nat_outside", "assigned_object"});  // They are read-only in NetBox.
+  fields.metadata->entries.erase(std::string(ipam::nat_netbox_key));
+  // A client sends null for each custom field that it knows, but it has not seen this value.
+  if (const auto vrf = fields.metadata->entries.find(std::string(ipam::nat_vrf_key));
+      vrf != fields.metadata->entries.end() &&
+      serves_nat_fields(vrf->first, ipam::metadata_of(before)) && !vrf->second)
+    fields.metadata->entries.erase(vrf);
   const AddressFields had(before);
   // Stores a NetBox field in the metadata, but never removes or overwrites a user's custom field
   // with the same key.
@@ -230,6 +237,13 @@ ipam::UpdateAllocation read_address_fields(Item& item, const ipam::Allocation& b
   return fields;
 }
 
+void read_nat_inside(Item& item, ipam::VrfId vrf, const ipam::Address& outside) {
+  if (const auto inside = item.form.address("nat_inside", item.state, item.caller))
+    if (auto checked = item.nat->set_inside(item.state, item.caller, vrf, outside, *inside);
+        !checked)
+      item.form.reject("nat_inside", checked.error());
+}
+
 void create_address(Item& item) {
   const auto given = read_address(item);
   const ipam::VrfId vrf = item.form.vrf(item.state, item.caller).value_or(ipam::vrf_default);
@@ -250,6 +264,8 @@ void create_address(Item& item) {
   ipam::AllocateOptions options;
   options.ip = ip;
   options.overrides = ipam::overrides_of_records;
+  // An entry that names the free address belongs to its host, so a null leaves it alone.
+  if (item.form.has_value("nat_inside")) read_nat_inside(item, vrf, ip);
   allocate(item, *network, given->length, std::move(options));
 }
 
@@ -257,6 +273,8 @@ void take_address(Item& item) {
   const ipam::Network* const network = item.network();
   if (network == nullptr) return;
   item.form.pass_over({"address", "vrf", "prefix"});
+  if (item.form.has_value("nat_inside"))
+    item.form.reject("nat_inside", "can be set only once the address is known: create it first");
   const int length = network->prefix.length;
   allocate(item, *network, read_length(item, network->prefix, length).value_or(length), {});
 }
@@ -277,6 +295,7 @@ void update_address(Item& item) {
   if (item.form.vrf(item.state, item.caller).value_or(network.vrf) != network.vrf)
     item.form.reject("vrf", fmt::format("must be the VRF of the parent prefix {}, or be left out",
                                         ipam::to_string(network.prefix)));
+  read_nat_inside(item, network.vrf, held->first);
   item.add(read_address_fields(item, *held, network, given ? given->length : std::nullopt));
 }
 
@@ -286,6 +305,7 @@ void delete_address(Item& item) {
   const auto held = item.state.allocation(ipam::AllocationId(item.id));
   if (held && held->first != held->last && item.caller.network(item.state, held->network_id))
     item.refusal = not_found("IP address", item.id);
+  if (held) item.nat->forget_outside(item.state, item.caller, *held);
   item.add(ipam::Release{ipam::AllocationId(item.id)});
 }
 
@@ -362,6 +382,7 @@ class Submission {
   // Fills in the command, or returns the response that takes its place.
   api::Refusable<> complete(api::Steps& steps, ipam::Command& command) {
     std::vector<ipam::Operation> operations;
+    NatEdits nat;
     for (std::size_t i = 0; i < objects_.size(); ++i) {
       Form form(std::move(objects_[i].get_object()));
       if (method_ == http::Method::post) form.pass_over({"id"});
@@ -373,6 +394,7 @@ class Submission {
       item.is_strict = display_.is_strict();
       item.is_in_array = is_array_;
       item.version = steps.view().version;
+      item.nat = &nat;
       translate_(item);
       if (item.refusal) return std::unexpected(*item.refusal);
       owners_.resize(operations.size(), i);
@@ -380,6 +402,7 @@ class Submission {
       if (const auto error = item.form.error()) return std::unexpected(refused(i, *error));
       operations.back().if_revision = item.if_revision;
     }
+    add_nat_edits(nat.operations_beside(operations), operations, command);
     if (operations.size() != 1) {
       command.body = ipam::Transaction{std::move(operations)};
       return {};
@@ -392,6 +415,21 @@ class Submission {
     return {};
   }
 
+  // An entry comes after its outside address and goes before it, so that neither causes a warning.
+  void add_nat_edits(const std::vector<ipam::Operation>& edits,
+                     std::vector<ipam::Operation>& operations, ipam::Command& command) {
+    if (edits.empty()) return;
+    if (const auto wanted = std::exchange(command.precondition, std::nullopt)) {
+      has_if_match_ = true;
+      const std::vector<ipam::Revision>& revisions = wanted->revisions;
+      operations.front().if_revision =
+          revisions.empty() ? ipam::Revision(ipam::number_max) : std::ranges::max(revisions);
+    }
+    const bool go_first = method_ == http::Method::delete_;
+    operations.insert_range(go_first ? operations.begin() : operations.end(), edits);
+    owners_.insert(go_first ? owners_.begin() : owners_.end(), edits.size(), 0);
+  }
+
   http::Response render(const ipam::StateMachine& plan, const ipam::Outcome& outcome) const {
     if (const auto* error = std::get_if<ipam::Error>(&outcome)) return refused(*error);
     if (method_ == http::Method::delete_) return api::no_content();
@@ -402,6 +440,7 @@ class Submission {
     // update's outcome is rendered.
     for (const ipam::Outcome& one :
          several ? std::span(several->of_operations) : std::span(&outcome, 1)) {
+      if (all.size() == objects_.size()) break;  // The rest are the edits of inside hosts.
       if (const auto* network = std::get_if<ipam::NetworkView>(&one)) {
         all.push_back(display_.prefix(plan, *network));
         revision = network->revision;

@@ -217,6 +217,28 @@ std::optional<std::uint64_t> Form::number(std::string_view name) {
   return given;
 }
 
+std::optional<ipam::AllocationId> Form::address(std::string_view name,
+                                                const ipam::StateMachine& state,
+                                                const api::Caller& caller) {
+  const auto value = take(name);
+  if (!value) return std::nullopt;
+  if (is_null_reference(*value)) return ipam::AllocationId();
+  std::vector<ipam::Allocation> found;
+  if (const json::value* const id = id_in_reference(*value)) {
+    if (auto host = find_address(state, caller, number_of(*id).value_or(0)))
+      found.push_back(*std::move(host));
+  } else if (const json::value* const text = member(*value, "address")) {
+    if (const auto given = parse_interface(text_of(*text)))
+      found = state.allocations_holding(given->address);
+    std::erase_if(found,
+                  [&](const auto& one) { return !find_address(state, caller, one.id.value()); });
+  }
+  if (found.size() == 1) return found.front().id;
+  reject(name, fmt::format("{} IP address matches {}: give null or an id",
+                           found.empty() ? "no" : "more than one", api::quoted(text_of(*value))));
+  return std::nullopt;
+}
+
 std::optional<ipam::VrfId> Form::vrf(const ipam::StateMachine& state, const api::Caller& caller) {
   const auto value = take("vrf");
   if (!value) return std::nullopt;

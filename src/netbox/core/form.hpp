@@ -46,6 +46,9 @@ class Form {
                                                std::string_view field = "tags");
   // Returns true if the field has a value other than null, "" or []. It does not consume the field.
   bool has_value(std::string_view name) const;
+  // Reads a reference to an IP address, by its id or its address. Returns 0 for a null reference.
+  std::optional<ipam::AllocationId> address(std::string_view name, const ipam::StateMachine& state,
+                                            const api::Caller& caller);
   ipam::MetadataPatch custom_fields(const ipam::StateMachine& state, ipam::ObjectKind kind);
   void pass_over(std::initializer_list<std::string_view> names);
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "netbox/core/form.hpp"
+#include "netbox/core/nat_fields.hpp"
 
 namespace netbox {
 
@@ -21,6 +22,7 @@ struct Item {
   bool is_strict = false;
   bool is_in_array = false;
   ipam::CommandVersion version = ipam::command_version_latest;  // the active one
+  NatEdits* nat = nullptr;  // Only the requests about IP addresses use it.
 
   void add(ipam::CommandBody body) { operations.push_back({std::move(body), {}}); }
   // Returns the network whose id is `id`. If there is none, it sets `refusal` and returns nullptr.

@@ -10,6 +10,8 @@
 #include "base/sha256.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
+#include "ipam/index/lookups/nat_index.hpp"
+#include "netbox/core/nat_fields.hpp"
 #include "netbox/core/references.hpp"
 #include "netbox/core/typed_values.hpp"
 
@@ -213,12 +215,36 @@ json::object Display::address(const ipam::StateMachine& state, const ipam::Alloc
        {"assigned_object_type", "assigned_object_id", "assigned_object", "nat_inside"})
     object[name] = nullptr;
   object["nat_outside"] = json::array();
+  if (vrf != nullptr && !state.nat().empty()) add_nat(state, object, allocation, vrf->id);
+  std::erase_if(extras.metadata, [&allocation](const auto& entry) {
+    return serves_nat_fields(entry.first, ipam::metadata_of(allocation));
+  });
   object["dns_name"] = dns_name_of(allocation);
   object["description"] = allocation.description;
   object["comments"] = extras.comments;
   add_labels(state, object, allocation.tags, extras.metadata, ipam::ObjectKind::allocation);
   add_times(object, allocation);
   return selected(std::move(object), "id,url,display,family,address,description");
+}
+
+json::object Display::nested_address(const ipam::StateMachine& state,
+                                     const ipam::Allocation& host) const {
+  const int length =
+      AddressFields(host).prefix_length.value_or(state.network(host.network_id)->prefix.length);
+  const std::string text = fmt::format("{}/{}", ipam::to_string(host.first), length);
+  json::object object = head("ipam/ip-addresses", host.id.value(), text);
+  object["family"] = shown(host.first.family);
+  object["address"] = text;
+  object["description"] = host.description;
+  return object;
+}
+
+void Display::add_nat(const ipam::StateMachine& state, json::object& object,
+                      const ipam::Allocation& host, ipam::VrfId vrf) const {
+  if (const auto inside = inside_hosts_of(state, caller_, vrf, host.first); !inside.empty())
+    object["nat_inside"] = nested_address(state, inside.front());
+  for (const ipam::Allocation& outside : outside_hosts_of(state, caller_, vrf, host))
+    object["nat_outside"].as_array().push_back(nested_address(state, outside));
 }
 
 json::object Display::vrf(const ipam::StateMachine& state, const ipam::Vrf& vrf) const {

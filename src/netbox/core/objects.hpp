@@ -133,6 +133,9 @@ class Display {
                       const ipam::Vrf* vrf) const;
   json::object address(const ipam::StateMachine& state, const ipam::Allocation& allocation,
                        const ipam::Network* network, const ipam::Vrf* vrf) const;
+  json::object nested_address(const ipam::StateMachine& state, const ipam::Allocation& host) const;
+  void add_nat(const ipam::StateMachine& state, json::object& object, const ipam::Allocation& host,
+               ipam::VrfId vrf) const;
   json::value nested_vrf(const ipam::Vrf* vrf) const;
   json::object head(std::string_view path, std::uint64_t id, std::string_view display) const;
   // Adds `tags` and `custom_fields` to the object.

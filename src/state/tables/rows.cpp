@@ -2,7 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <fmt/ranges.h>
 #include <algorithm>
+#include <ranges>
 
 #include "base/text.hpp"
 #include "ipam/model/catalog/vlan.hpp"
@@ -40,6 +42,28 @@ ipam::TimeMs read_update_time(std::string_view table, const Row& row, const Exte
   const auto time = extended.time(name);
   if (!time) damaged(table, row, "metadata");
   return *time;
+}
+
+std::uint64_t read_id_number(std::string_view table, const Row& row, std::string_view text) {
+  const auto number = base::parse_integer<std::uint64_t>(text);
+  if (!number) damaged(table, row, "metadata");
+  return *number;
+}
+
+base::Boxed<ipam::HostOrigin> read_origin(const Row& row, const Extended& extended) {
+  const auto first = extended.fields.find("host");
+  if (first == extended.fields.end()) return {};
+  return ipam::HostOrigin{ipam::AllocationId(read_id_number("allocations", row, first->second)),
+                          read_update_time("allocations", row, extended, "host_since")};
+}
+
+base::Boxed<ipam::FormerNetworks> read_former_networks(const Row& row, const Extended& extended) {
+  const auto ids = extended.fields.find("former_ids");
+  if (ids == extended.fields.end()) return {};
+  ipam::FormerNetworks former{.since = read_update_time("networks", row, extended, "former_since")};
+  for (std::string_view rest = ids->second; !rest.empty();)
+    former.ids.emplace_back(read_id_number("networks", row, base::take_until(rest, ',')));
+  return former;
 }
 
 base::Boxed<ipam::AllocationExtras> read_extras(const Row& row, Extended extended) {
@@ -95,6 +119,11 @@ void put_network(Target& target, const ipam::Network& network) {
   if (extras.is_pool) extended.add("pool", "true");
   if (extras.is_only_prefix) extended.add("only_prefix", "true");
   extended.add_time("same_range_since", network.same_range_since);
+  if (network.former) {
+    const auto numbers = network.former->ids | std::views::transform(&ipam::NetworkId::value);
+    extended.add("former_ids", fmt::format("{}", fmt::join(numbers, ",")));
+    extended.add_time("former_since", network.former->since);
+  }
   const std::optional<std::string> metadata = extended.json(extras.metadata);
   put_row(target, "networks", network.id.value(), ipam::to_string(network.prefix),
           network.description, to_json(network.tags), network.created_at, network.updated_at,
@@ -115,6 +144,10 @@ void put_allocation(Target& target, const ipam::Allocation& allocation) {
       extended.add(one.name, extras.*one.member);
   }
   extended.add_time("updated_at", allocation.updated_at);
+  if (allocation.origin) {
+    extended.add("host", std::to_string(allocation.origin->first.value()));
+    extended.add_time("host_since", allocation.origin->since);
+  }
   const std::optional<std::string> metadata = extended.json(ipam::metadata_of(allocation));
   put_row(target, "allocations", allocation.id.value(), allocation.network_id.value(),
           ipam::to_string(allocation.first), end, allocation.hostname,
@@ -244,6 +277,7 @@ ipam::Network read_network(const Row& row) {
   if (!prefix) damaged("networks", row, "cidr");
   Extended extended = row.is_null(13) ? Extended() : read_extended("networks", row, 13);
   const ipam::TimeMs since = read_update_time("networks", row, extended, "same_range_since");
+  auto former = read_former_networks(row, extended);
   return {.id = ipam::NetworkId(row.number(0)),
           .prefix = *prefix,
           .description = std::string(row.text(2)),
@@ -254,7 +288,8 @@ ipam::Network read_network(const Row& row) {
           .quarantine_seconds = static_cast<std::uint32_t>(row.number(7)),
           .vrf = ipam::VrfId(row.number(8)),
           .extras = read_network_extras(row, std::move(extended)),
-          .same_range_since = since};
+          .same_range_since = since,
+          .former = std::move(former)};
 }
 
 ipam::Quarantine read_quarantine(const Row& row) {
@@ -275,6 +310,7 @@ ipam::Allocation read_allocation(const Row& row) {
   if (!last) damaged("allocations", row, "end_ip");
   Extended extended = row.is_null(13) ? Extended() : read_extended("allocations", row, 13);
   const ipam::TimeMs updated_at = read_update_time("allocations", row, extended);
+  auto origin = read_origin(row, extended);
   return {.id = ipam::AllocationId(row.number(0)),
           .network_id = ipam::NetworkId(row.number(1)),
           .first = *first,
@@ -288,7 +324,8 @@ ipam::Allocation read_allocation(const Row& row) {
           .released_at = optional_time(row, 10),
           .revision = ipam::Revision(row.number(11)),
           .extras = read_extras(row, std::move(extended)),
-          .updated_at = updated_at};
+          .updated_at = updated_at,
+          .origin = std::move(origin)};
 }
 
 base::Sha256 read_hash(const Row& row, int column) {

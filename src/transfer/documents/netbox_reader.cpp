@@ -8,6 +8,7 @@
 
 #include "base/text.hpp"
 #include "ipam/model/catalog/label_references.hpp"
+#include "transfer/documents/netbox_nat.hpp"
 #include "transfer/documents/netbox_records.hpp"
 #include "transfer/documents/netbox_values.hpp"
 #include "transfer/rows/row_values.hpp"
@@ -771,7 +772,9 @@ void NetboxReader::document(const json::value& document, Findings& findings) {
     }
   if (!merged.empty())
     findings.warn(0, fmt::format("these aggregates are merged into equal prefixes and take their "
-                                 "IDs, so look them up as prefixes: {}", fmt::join(merged, ", ")));
+                                 "IDs, so look them up as prefixes: {}",
+                                 fmt::join(merged, ", ")));
+  convert_nat_references(records, rows, findings);
   add_catalog_rows(records, rows, findings);
   add_netbox_ids(records, rows);
   add_nested_labels(records, rows);

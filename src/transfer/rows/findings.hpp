@@ -33,6 +33,7 @@ inline constexpr std::string_view unmapped_column_reason = "COLUMN_UNMAPPED";
 struct EarlierHost {
   std::string ip;
   std::string vrf;
+  bool can_move = false;  // The option move_hosts would move this host to the row's address.
 
   friend bool operator==(const EarlierHost&, const EarlierHost&) = default;
 };

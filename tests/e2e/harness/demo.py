@@ -46,7 +46,7 @@ address show 10.10.20.11
 address show 10.10.20.21
 address show 10.10.20.150
 address show 10.10.20.200
-address show 10.10.20.21 --at 73
+address show 10.10.20.21 --at 78
 allocation show 10.10.20.3
 allocation show alloc-61
 reservation list 10.10.20.0/24
@@ -88,8 +88,8 @@ allocation edit 10.40.0.2 -d "Web server" --metadata rack=7
 lease renew 10.40.0.3 --ttl 2d
 move 10.40.0.2 --to 10.40.0.20
 release 10.40.0.3
-undo 73
-watch --since 80 --count 4
+undo 78
+watch --since 85 --count 4
 reservation add 10.40.0.0/24 10.40.0.100 10.40.0.199 -r "DHCP pool"
 reservation edit 10.40.0.0/24 "DHCP pool" --end 10.40.0.149
 reservation delete 10.40.0.0/24 "DHCP pool"

@@ -150,6 +150,29 @@ def phpipam_overlaps_folders_and_unusual_text_arrive(env):
 
 
 @test()
+def phpipam_nat_rules_arrive_or_are_counted(env):
+    source = Phpipam(env)
+    inside = source.find('addresses', 13)['ip']
+    public = next(one for one in source.lists['addresses'] if one['ip'] == '198.51.100.9')
+
+    def rule(kind, src, dst, src_port=None, dst_port=None):
+        source.lists['tools/nat'].append({
+            'id': len(source.lists['tools/nat']) + 1, 'type': kind, 'src': json.dumps(src),
+            'dst': json.dumps(dst), 'src_port': src_port, 'dst_port': dst_port, 'policy': 'No'})
+    private, outside = {'ipaddresses': ['13']}, {'ipaddresses': [str(public['id'])]}
+    rule('destination', outside, private, 443, 8443)
+    rule('destination', private, outside, '22', '2222')  # Its author has confused the sides.
+    rule('source', private, outside)
+    rule('static', {'subnets': ['12']}, outside)
+    ignored = json.dumps(source.report()['ignored'])
+    for words in 'source NAT rules', 'NAT rules without exactly one address':
+        check(words in ignored, ignored)
+    check_equal(only_row(exported(env), ip=inside)['metadata']['nat'],
+                '198.51.100.9:443:8443 198.51.100.9:2222:22', 'the entries')
+    check_equal(source.report()['updated'], 0, 'the changes of a second run')
+
+
+@test()
 def phpipam_supernet_keeps_children_of_other_vrfs_used(env):
     source = Phpipam(env)
     source.copy('subnets', 20, id=60, subnet='10.60.0.0', mask='16', vrfId=None)

@@ -45,6 +45,7 @@ class Phpipam(http.server.HTTPServer):
         self.lists = {file.stem.replace('-', '/'): json.loads(file.read_bytes())['data']
                       for file in RECORDED.glob('*.json') if not file.stem.startswith('errors')}
         self.lists['devices'][0]['snmp_community'] = COMMUNITY
+        self.lists['tools/nat'] = []
         self.definitions = {}  # the replies for the paths that end with custom_fields
         self.before = {}  # For each path, a function that runs once and may return another reply.
         threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()

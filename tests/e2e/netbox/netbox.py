@@ -72,8 +72,8 @@ def addresses_keep_their_rules(own, box):
     check_equal({**restored, 'last_updated': made['last_updated']}, made, 'as it was')
     box(200, 'PATCH', one, {'custom_fields': {'role': 'database'}})
     has(box(200, 'PATCH', one, {'role': ''}), role=None, custom_fields={'role': 'database'})
-    for field, value in (('address', '10.0.0.6/24'), ('vrf', 2), ('nat_inside', 3), ('role', 'vip'),
-                         ('assigned_object_id', 4), ('dns_name', 'a b')):
+    for field, value in (('address', '10.0.0.6/24'), ('vrf', 2), ('nat_inside', 99),
+                         ('role', 'vip'), ('assigned_object_id', 4), ('dns_name', 'a b')):
         box.refuses(field, 'PATCH', one, {field: value})
     for address, words in (('10.0.0.5/24', 'in use'), ('192.0.2.1/24', 'no prefix'), ('x', '"x"')):
         box.refuses('address', 'POST', ADDRESSES, {'address': address}, words)

@@ -60,6 +60,20 @@ def dns_first_pass_adds_the_records_of_the_plan(env):
 
 
 @test()
+def dns_loses_both_records_of_a_released_dual_stack_host(env):
+    dns = Bind(env, dict.fromkeys([FORWARD, REVERSE, '8.b.d.0.1.0.0.2.ip6.arpa'], '')).start()
+    plan = Plan(env)
+    for cidr in '10.8.0.0/24', '2001:db8:8::/64':
+        plan.run('network', 'add', cidr, '--metadata', 'vlan=8')
+    plan.run('allocate', '10.8.0.77', '--hostname', 'web', '--dual-stack')
+    Sync(dns, plan.port).start()
+    dns.wait_for(records_of({'10.8.0.77': 'web', '2001:db8:8::77': 'web'}), 'both records',
+                 FOLLOW_SECONDS_MAX)
+    plan.run('release', '10.8.0.77', '--whole-host')
+    dns.wait_for(set(), 'no record', FOLLOW_SECONDS_MAX)
+
+
+@test()
 def dns_follows_every_kind_of_change_in_signed_zones(env):
     dns = Bind(env, zone_options='dnssec-policy default;').start()
     plan = Plan(env, '10.8.0.0/24')

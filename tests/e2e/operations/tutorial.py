@@ -112,6 +112,21 @@ def site_and_vlan_examples_build_on_each_other(env):
 
 
 @test()
+def dual_stack_guide_handles_both_addresses(env):
+    check_equal(follow(env, 'docs/use/dual-stack.md'), 1, 'outputs that were compared')
+
+
+@test()
+def renumbering_guide_moves_a_branch(env):
+    check_equal(follow(env, 'docs/use/renumbering.md'), 1, 'outputs that were compared')
+
+
+@test()
+def nat_guide_lists_a_mapping(env):
+    check_equal(follow(env, 'docs/use/nat.md'), 1, 'outputs that were compared')
+
+
+@test()
 def subnet_guide_assigns_and_takes_back(env):
     check_equal(follow(env, 'docs/use/subnets.md'), 3, 'outputs that were compared')
     env.ipam('transaction', 'apply', 'order.json')

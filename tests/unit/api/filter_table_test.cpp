@@ -311,7 +311,7 @@ constexpr std::string_view other_lists =
     "/networks/{id}/children /networks/{id}/free /networks/{id}/observations /stats /stats/fullest "
     "/vlan-groups /addresses/{id} /fields /audit /history /tokens /grants /services "
     "/whoami/tokens /people/tokens /extras/custom-fields /import/headings "
-    "/observations /stats/totals /custom-fields /networks/{id}/vacated "
+    "/observations /stats/totals /custom-fields /networks/{id}/vacated /nat "
     "/ipam/prefixes/{id}/available-ips /ipam/prefixes/{id}/available-prefixes "
     "/ipam/ip-ranges/{id}/available-ips /ipam/vlan-groups/{id}/available-vlans";
 

@@ -550,6 +550,8 @@ std::multiset<std::string> plan_without_ids(const ipam::StateMachine& state) {
     object.updated_at = 0;
     if constexpr (requires { object.same_range_since; }) object.same_range_since = 0;
     if constexpr (requires { object.allocated_at; }) object.allocated_at = 0;
+    if constexpr (requires { object.former; }) object.former = {};
+    if constexpr (requires { object.origin; }) object.origin = {};
     // Implicit records are not compared in detail, because their slug suffixes and VLAN names
     // depend on the order of the ids.
     if constexpr (requires { object.is_implicit; })

@@ -67,7 +67,7 @@ void fill_for_each_route(World& world) {
       {"networks", R"({"cidr":"192.168.3.0/24"})"},
       {"networks", R"({"cidr":"192.168.1.128/25"})"},
       {"allocations", R"({"network_id":"net-1","hostname":"web-01","ttl":60})"},
-      {"allocations", R"({"network_id":"net-3"})"},
+      {"allocations", R"({"network_id":"net-3","metadata":{"nat":"tcp/203.0.113.1:443"}})"},
       {"networks/net-1/reservations", R"({"start":"192.168.1.90","metadata":{"k":"v"}})"},
       {"vlans", R"({"vid":120})"},
       {"labels", R"({"kind":"site","name":"London"})"},

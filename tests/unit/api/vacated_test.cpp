@@ -349,14 +349,16 @@ TEST_CASE("only a move vacates a host's address, and no computed address may tak
   world.allocate(R"(,"owner":"ann")");
   world.write(post("allocations", R"({"network_id":"net-2","ip":"10.0.1.2"})"));
   world.write(post("bulk", R"({"op":"allocation.move","ids":["alloc-1"],"network_id":"net-2"})"));
+  const ipam::Revision move = world.revision();
   CHECK(text_at(world.allocate(R"(,"owner":"ann","strategy":"sticky","dry_run":true)"), "ip") ==
         "10.0.0.3");
   const http::Response refusal = world.perform(post(
       "bulk",
       R"({"op":"allocation.move","ids":["alloc-2"],"network_id":"net-1","keep_offset":true})"));
   check_has(refusal.body, "10.0.0.2 is vacated through 2024-02-14");
-  world.undo();
-  CHECK(world.last_day_of("10.0.1.1") == "");
+  world.write(post(fmt::format("revisions/{}/undo", move.value())));
+  CHECK(world.last_day_of("10.0.1.1") == "2024-02-14");
+  CHECK(world.last_day_of("10.0.0.2") == "");
   world.write(post("allocations/alloc-2/release"));
   CHECK(world.last_day_of("10.0.1.2") == "");
 }

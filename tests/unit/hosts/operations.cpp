@@ -119,7 +119,9 @@ class List {
     add(fmt::format(R"(POST transactions {{"operations":[{{"op":"{}"{}}}]}})", op, members),
         declarations);
     if (op.starts_with("vrf") || op.starts_with("label") || op.starts_with("custom")) return;
-    if (op.ends_with("update") || op.ends_with("delete") || op == "allocation.release")
+    if (op.ends_with("update") || op.ends_with("delete") || op.ends_with("n.release") ||
+        op.ends_with("renew"))
+
       bulk(op, fmt::format(R"("ids":["{}"],"set":{{{}}})", id, fields), declarations);
   }
 
@@ -132,6 +134,10 @@ void add_networks(List& list) {
   list.forms("network.create", "POST networks", "", R"("cidr":"~0/29")");
   list.add(R"(POST networks {"cidr":"~8/29","gateway":"~14"})");
   list.add(R"(POST networks {"cidr":"~4/30"})");
+  const std::string copy = R"-("like":"@net(2)","keep_vlans":true})-";
+  list.add(R"(POST networks {"cidr":"~64/27",)" + copy);
+  list.add("POST networks/@net(40)/subnets {" + copy);
+  list.add(R"(POST networks/subnets {"where":{"within":"~0/26","tag":"red"},)" + copy);
   list.add(R"(POST networks {"cidr":"~0/25","quarantine_seconds":60})");
   list.forms("network.carve", "POST networks/{}/subnets", "@net(2)",
              R"("prefix_length":31,"description":"link")");
@@ -198,6 +204,8 @@ void add_allocations(List& list) {
            takes(12, of_stated_address));
   allocate(R"("ip":"~4","override":["quarantine"])",
            takes(4, {.quarantine = true, .gateway = true, .observation = true}));
+  allocate(R"("hostname":"both","dual_stack":true)", takes_free);
+  list.add(R"(PATCH allocations/@host(2) {"metadata":{"nat":"tcp/~7:443"}})");
   list.forms("allocation.update", "PATCH allocations/{}", "@host(2)", R"("expires_at":null)");
   list.add(R"-(PATCH allocations/@host(3) {"hostname":"db","expires_at":"@time(30)"})-",
            {sets_lease(3)});
@@ -455,6 +463,11 @@ std::vector<Sequence> sequence_table() {
       {top, new_host(7), scan, new_range(1, 9, "dhcp"),
        {R"(POST bulk {"op":"allocation.move","ids":["alloc-1"],"network_id":"net-1"})",
         {moves(7), takes_free}}},
+      {top,
+       new_host(7, R"(,"hostname":"db","ttl":600)"),
+       {"POST import?move_hosts=true&format=csv ip,hostname\n~8,db",
+        {moves(7), takes(8, of_named_address)}},
+       undo(1)},
       {routed("~0/24", 20), new_range(1, 9, "dhcp"), dissolution(1)},
       after_merge({new_range(1, 5)}),
       {top, new_host(7), routed("~0/28", 1), undo(1)},

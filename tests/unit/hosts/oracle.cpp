@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "nat_oracle.hpp"
+
 namespace hosts {
 namespace {
 
@@ -79,6 +81,8 @@ void Oracle::check(const Step& step, bool has_succeeded) {
   check_told(step, step.response);
   addresses_.check(step, lineage_);
   check_vlans(step, lineage_);
+  check_identities(step);
+  if (checks_nat_) check_nat(step);
   if (compares_protections_) check_protections(step);
   if (checks_vacating_) check_vacating(step);
 }

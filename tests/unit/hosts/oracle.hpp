@@ -13,7 +13,9 @@ class Oracle {
   // Command version 3 loses protections so often that a run would end before an address is given
   // away, and its runs exist to show that the oracle notices the latter.
   explicit Oracle(ipam::CommandVersion version)
-      : compares_protections_(version > 3), checks_vacating_(version >= 12) {}
+      : compares_protections_(version > 3),
+        checks_vacating_(version >= 12),
+        checks_nat_(version >= 14) {}
 
   void check(const Step& step, bool has_succeeded);
   // Applies the grace period of a restore. A lease or quarantine that was active at `backup_time`
@@ -27,6 +29,7 @@ class Oracle {
  private:
   bool compares_protections_;
   bool checks_vacating_;  // Version 12 vacates nothing, and shows that the oracle notices that.
+  bool checks_nat_;
   Lineage lineage_;
   AddressOracle addresses_;
   ScopeOracle scopes_;

@@ -2,6 +2,7 @@
 // after a write, and accepts neither a warning nor an undo as an excuse.
 #include <algorithm>
 
+#include "nat_oracle.hpp"
 #include "oracle.hpp"
 
 namespace hosts {
@@ -14,6 +15,7 @@ struct Due {
   ipam::Day last_day = 0;
   const char* rule = "";
   bool is_of_device = true;  // A gateway or a host may still be there, so no pool ends it.
+  bool is_reported = true;   // An expiry has no response.
 };
 
 class VacatingJudge {
@@ -24,10 +26,13 @@ class VacatingJudge {
     note_gateways();
     note_pools();
     note_moves();
+    note_exposed_hosts();
+
     for (const auto& [spot, due] : given_up_) check_vacated(spot, due, true);
     for (const ipam::VacatedRange& range : before_.vacated)
       for (const Spot& spot : Plan::spots_between(range.vrf, range.first, range.last))
-        if (!is_forgotten(spot))
+        if (!is_forgotten(spot) && !is_taken_back(range, spot))
+
           check_vacated(
               spot, {range.last_day, "vacating ended early", range.cause != ipam::VacatedBy::pool});
     if (!has_steps_) check_nothing_else_vacated();
@@ -89,13 +94,61 @@ class VacatingJudge {
     }
   }
 
+  bool has_moved(const ipam::Allocation& host) const {
+    const auto is_same = [&](const auto& entry) {
+      return entry.second.host().first == host.host().first;
+    };
+    return is_meant(step_.intent.moves, host) || std::ranges::any_of(after_.allocations, is_same);
+  }
+
   // Any other transaction that moves a host is a release and an allocation.
   void note_moves() {
     if (step_.intent.is_transaction) return;
     for (const auto& [id, host] : before_.allocations)
-      if (!after_.allocations.contains(id) && is_meant(step_.intent.moves, host))
+      if (!after_.allocations.contains(id) && has_moved(host))
         for (const Spot& spot : before_.spots_of(host))
           give_up(spot, {day_in(30 * vacating_day_ms), "moved host's address not vacated"});
+  }
+
+  // The last of several hosts that end together on one 1:1 address counts as its only host, so
+  // such an entry allows vacating, but does not require it.
+  void note_exposed_hosts() {
+    const std::vector<Exposure> earlier = exposures_in(before_);
+
+    const Due due{day_in(30 * vacating_day_ms), "exposed address not vacated", true,
+                  !step_.response.is_null() || !step_.intent.releases.empty()};
+    for (const Exposure& one : earlier) {
+      if (after_.allocations.contains(one.host->id) || has_moved(*one.host)) continue;
+      const auto shares = [&one](const Exposure& other) {
+        return other.host != one.host && other.outside == one.outside && !other.entry.has_ports();
+      };
+      const bool is_certain = one.entry.has_ports() || std::ranges::none_of(earlier, shares);
+      std::vector<Spot> spots = before_.spots_of(*one.host);
+      allowed_.insert_range(spots);
+      allowed_.insert(one.outside);
+      if (after_.holder_of(one.outside) == nullptr && before_.holder_of(one.outside) == nullptr &&
+          std::ranges::count(earlier, one.outside, &Exposure::outside) == 1)
+        spots.push_back(one.outside);
+      if (is_certain && !has_steps_)
+        for (const Spot& spot : spots) give_up(spot, due);
+    }
+  }
+
+  // An undo that restores a host ends the vacating that the undone write caused.
+  bool is_taken_back(const ipam::VacatedRange& range, const Spot& spot) const {
+    const auto& undone = step_.intent.undoes;
+    const ipam::VacatedRange* const then = undone ? undone->after->vacated_at(spot, 0) : nullptr;
+    if (then == nullptr || then->last_day != range.last_day) return false;
+    const auto is_restored = [this](const ipam::Allocation* host) {
+      return host != nullptr && !before_.allocations.contains(host->id);
+    };
+    const auto names_spot = [&](const Exposure& one) {
+      return one.outside == spot && is_restored(one.host);
+    };
+    if (range.cause == ipam::VacatedBy::move) return is_restored(after_.holder_of(spot));
+    return range.cause == ipam::VacatedBy::nat &&
+           (is_restored(after_.holder_of(spot)) ||
+            std::ranges::any_of(exposures_in(after_), names_spot));
   }
 
   bool is_forgotten(const Spot& spot) const {
@@ -127,7 +180,7 @@ class VacatingJudge {
       const ipam::VacatedRange* const range = after_.vacated_at(later, step_.now);
       if (range == nullptr || range->last_day < due.last_day) continue;
       if (due.is_of_device && range->cause == ipam::VacatedBy::pool) continue;
-      if (is_new && !step_.warnings.says_how_to_forget(spot.address))
+      if (is_new && due.is_reported && !step_.warnings.says_how_to_forget(spot.address))
         throw Violation("vacating not reported", describe(spot));
       return;
     }
@@ -148,7 +201,7 @@ class VacatingJudge {
         }
         // Plan::spots_of() leaves out most of a huge range.
         const bool is_huge = range.last.value - range.first.value >= 31;
-        if (explained < range.last_day && !is_huge)
+        if (explained < range.last_day && !is_huge && !allowed_.contains(spot))
           throw Violation("vacated without a cause", describe(spot));
       }
   }
@@ -167,6 +220,8 @@ class VacatingJudge {
       for (const Spot& spot : after_.spots_of(host)) {
         const ipam::VacatedRange* const range = vacated_throughout(spot);
         if (range == nullptr || claim.overrides.quarantine) continue;
+        if (range->cause == ipam::VacatedBy::nat && claim.strategy == ipam::Strategy::sticky)
+          continue;
         if (!claim.address || range->cause == ipam::VacatedBy::pool)
           throw Violation("vacated address allocated", describe(spot));
       }
@@ -191,6 +246,7 @@ class VacatingJudge {
   // Such a write can create something and give it up again, which the plans do not show.
   const bool has_steps_ = step_.intent.is_transaction;
   std::map<Spot, Due> given_up_;
+  std::set<Spot> allowed_;
 };
 
 }  // namespace

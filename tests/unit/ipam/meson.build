@@ -8,5 +8,5 @@ test('ipam', executable('test_ipam', 'address_set_test.cpp', 'address_test.cpp',
   'state_machine_test.cpp', 'stored_bytes_test.cpp', 'token_test.cpp', 'transaction_test.cpp',
   'undo_journal_test.cpp', 'catalog_test.cpp', 'catalog_random_test.cpp', 'selection_test.cpp',
   'threshold_test.cpp', 'observation_test.cpp', 'key_index_test.cpp',
-  'unsaved_records_test.cpp', 'versions_test.cpp',
+  'unsaved_records_test.cpp', 'versions_test.cpp', 'nat_test.cpp',
   dependencies: [usual_api, unit, ipam]), timeout: 900, priority: 1)

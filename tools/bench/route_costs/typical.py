@@ -137,6 +137,8 @@ GET /addresses?limit=100&tag=tag-3-$site
 GET /addresses?limit=100&discovery=silent => nothing
 GET /addresses/$ip
 GET /addresses/$pool_ip
+GET /nat?limit=100 => nothing
+
 GET /search?q=$ip
 GET /search?q=$ip&broad=true
 GET /search?q=$subnet_cidr

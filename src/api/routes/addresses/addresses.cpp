@@ -12,7 +12,9 @@
 #include "api/core/warnings.hpp"
 #include "api/filter/finding.hpp"
 #include "api/query/past_plan.hpp"
+#include "api/routes/addresses/nat_list.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
+#include "ipam/rules/addresses/twins.hpp"
 
 namespace api {
 
@@ -35,6 +37,8 @@ struct Known {
   std::string_view status = "unmanaged";
   std::optional<ipam::NetworkView> network;
   std::optional<ipam::Allocation> allocation;  // that holds it in this VRF
+  std::vector<ipam::Allocation> twins = {};    // the other addresses of that host
+  std::string nat = {};                        // a JSON array, if entries have an end here
   // The networks whose allocations belong to the history. Those of other VRFs are excluded. For a
   // VRF-limited caller, deleted networks are excluded too.
   ipam::NetworkFilter networks = {};
@@ -81,6 +85,7 @@ Known look_at(const ipam::StateMachine& state, const ipam::Address& address,
   if (!known.vrf_exists) return known;
   const ipam::VrfId vrf = state.vrf(reference)->id;
   if (const auto* const range = state.vacated_range_of(address, vrf)) known.vacated = *range;
+  known.nat = nat_rows_at(state, caller, vrf, address);
   if (!known.network) return known;
   if (const ipam::Reservation* reservation = state.reservation_of(address, vrf))
     known.reservation = *reservation;
@@ -88,6 +93,9 @@ Known look_at(const ipam::StateMachine& state, const ipam::Address& address,
     known.finding = find_at(state, *known.network, address, std::move(seen));
   if ((known.allocation = state.allocation_of(address, vrf))) {
     known.status = "allocated";
+    known.twins = state.twins().whole_host(*known.allocation).allocations;
+    std::erase(known.twins, *known.allocation);
+    known.twins.resize(std::min(known.twins.size(), ipam::twin_networks_max));
   } else if (const ipam::Quarantine* quarantine = state.quarantine_of(address, vrf)) {
     known.status = "quarantined";
     known.quarantine_ends_at = quarantine->ends_at;
@@ -121,6 +129,14 @@ std::string address_json(const ipam::Address& address, const Known& known,
     write_allocation(json, *known.allocation);
   else
     json.raw("null");
+  if (!known.nat.empty()) {
+    json.key("nat");
+    json.raw(known.nat);
+  }
+  if (!known.twins.empty()) {
+    json.key("twins");
+    write_allocations(json, known.twins);
+  }
   if (known.quarantine_ends_at)
     json.moment("quarantine_ends_at", *known.quarantine_ends_at);
   else

@@ -86,7 +86,7 @@ Routes allocation_change_routes() {
        .summary = "Update an allocation (JSON merge patch)",
        .returns = "Allocation",
        .problems = {invalid_field, invalid_argument, allocation_not_found, already_released,
-                    hostname_in_use, stale_fence}},
+                    hostname_in_use, stale_fence, nat_port_in_use}},
       {.method = http::Method::post,
        .pattern = "/allocations/{id}/renew",
        .handler = renew_allocation,

@@ -13,6 +13,7 @@
 #include "api/core/steps/write.hpp"
 #include "api/filter/where.hpp"
 #include "api/query/expansion.hpp"
+#include "ipam/rules/addresses/twins.hpp"
 
 namespace api {
 
@@ -23,6 +24,48 @@ constexpr std::uint64_t align_max = 1ull << 63;
 // Most requests have no other fields than these, none of which sets an option.
 constexpr std::string_view basic_allocation_fields[] = {
     "network_id", "hostname", "description", "cidr", "vrf", "count", "tags", "ttl", "ttl_hours"};
+
+// Returns nullptr unless the outcome is one allocation, which may be reused.
+const ipam::Allocation* single_allocation_in(const ipam::Outcome& outcome) {
+  const auto* const reused = std::get_if<ipam::ReusedAllocation>(&outcome);
+  return reused != nullptr ? reused : std::get_if<ipam::Allocation>(&outcome);
+}
+
+// Returns the first address with the member `twin`. `expansion` may be nullptr.
+std::string dual_stack_json(const ipam::Outcomes& outcomes, const Expansion* expansion) {
+  std::string body;
+  JsonWriter json(body);
+  for (const ipam::Outcome& outcome : outcomes.of_operations) {
+    if (&outcome != &outcomes.of_operations.front()) json.key("twin");
+    json.begin_object();
+    const ipam::Allocation& half = *single_allocation_in(outcome);
+    write_allocation_fields(json, half);
+    if (std::holds_alternative<ipam::ReusedAllocation>(outcome)) json.boolean("reused", true);
+    if (expansion != nullptr) expansion->write_network_of(json, half);
+  }
+  json.end_object();
+  json.end_object();
+  return body;
+}
+
+http::Response render_dual_stack(const ipam::Outcome& outcome) {
+  if (const auto* const error = std::get_if<ipam::Error>(&outcome)) {
+    ipam::Error plain = *error;
+    const bool is_of_twin = std::exchange(plain.operation, std::nullopt) == 1U;
+    if (!is_of_twin || plain.detail.starts_with("nothing was")) return problem(plain);
+    return problem(plain, "nothing was allocated, because the second address is not available: ");
+  }
+  const auto& outcomes = std::get<ipam::Outcomes>(outcome);
+  const ipam::Allocation& first = *single_allocation_in(outcomes.of_operations.front());
+  std::string body = dual_stack_json(outcomes, nullptr);
+  const bool is_new = std::ranges::any_of(outcomes.of_operations, [](const ipam::Outcome& one) {
+    return std::holds_alternative<ipam::Allocation>(one);
+  });
+  return with_entity_tag(
+      is_new ? created("/api/v1/allocations/" + ipam::to_string(first.id), std::move(body))
+             : json_response(200, std::move(body)),
+      first.revision);
+}
 
 http::Response render_created_allocation(const ipam::Outcome& outcome) {
   if (const auto* error = std::get_if<ipam::Error>(&outcome)) return problem(*error);
@@ -47,6 +90,8 @@ http::Response render_created_allocation(const ipam::Outcome& outcome) {
 // REQUIRES: the outcome is no error.
 std::string expanded_outcome(const ipam::Outcome& outcome, const Expansion& expansion) {
   if (const auto* one = std::get_if<ipam::Allocation>(&outcome)) return expansion.json_of(*one);
+  if (const auto* both = std::get_if<ipam::Outcomes>(&outcome))
+    return dual_stack_json(*both, &expansion);
   if (const auto* reused = std::get_if<ipam::ReusedAllocation>(&outcome))
     return expansion.json_of(*reused, /*is_reused=*/true);
   std::string body;
@@ -94,6 +139,7 @@ void read_network(Fields& fields, ipam::Allocate& command) {
   if (fields.problem() || command.where) return;
   if (!id_text.empty() && !cidr.empty())
     return fields.complain(Problem::invalid_field, "give either network_id or cidr, not both");
+  if (id_text.empty() && cidr.empty() && command.options && command.options->twin_of) return;
   if (id_text.empty() && cidr.empty())
     return fields.complain(Problem::invalid_field,
         "either network_id or cidr is required to select the network to allocate from. To "
@@ -194,7 +240,59 @@ ipam::AllocateOptions read_options(Fields& fields, std::uint64_t count) {
     options.*one.member = fields.text(one.name, one.bytes_max);
   options.expires_at = read_expires_at(fields);
   options.reservation = read_source_reservation(fields, options, count);
+  if (const auto text = fields.unchecked_text("twin_of")) {
+    options.twin_of = ipam::parse_allocation_id(*text).value_or(ipam::AllocationId());
+    if (!options.twin_of)
+      fields.refuse("twin_of", "twin_of must be the ID of an allocation, not " + quoted(*text));
+  }
   return options;
+}
+
+// Returns the second operation of a dual-stack request. Its decision adds the expiry.
+ipam::Operation read_twin(Fields& fields, ipam::Allocate& first) {
+  ipam::AllocateOptions given = first.options.value_or_default();
+  if (first.hostname.empty() || first.count != 1 || given.scattered || given.twin_of)
+    fields.complain(Problem::invalid_field,
+                    "a dual-stack host needs a hostname, and has one address of each family");
+  ipam::Allocate twin;
+  twin.hostname = first.hostname;
+  twin.description = first.description;
+  twin.tags = first.tags;
+  ipam::AllocateOptions options;
+  static_cast<ipam::AllocationExtras&>(options) = given;
+  std::erase_if(options.metadata,
+                [](const auto& one) { return ipam::is_key_of_address(one.first); });
+  options.unique_hostname = given.unique_hostname;
+  options.reuses = given.reuses;
+  if (const auto text = fields.unchecked_text("twin")) {
+    options.ip = ipam::parse_address(*text);
+    if (const auto id = ipam::parse_network_id(*text))
+      twin.network = *id;
+    else if (const auto prefix = parse_cidr(*text); prefix && !options.ip)
+      twin.network = *prefix;
+    else if (!options.ip)
+      fields.refuse("twin", "twin must be an address, or the ID or the CIDR of a network, not " +
+                                quoted(*text));
+  }
+  options.force = given.force && options.ip;
+  if (options.ip && !given.ip) given.force = false;
+  first.options.set(std::move(given));
+  twin.options.set(std::move(options));
+  return {std::move(twin), {{ipam::OperationField::twin_of, 0, ipam::ResultField::id}}};
+}
+
+// Turns the write into a transaction that also allocates the twin, if the request asks for that.
+[[gnu::noinline]] void read_dual_stack(Fields& fields, Write& write) {
+  const std::optional<bool> is_wanted = fields.boolean("dual_stack");
+  if (fields.has("twin") && is_wanted != true) fields.refuse("twin", "twin requires dual_stack");
+  if (is_wanted != true) return;
+  ipam::Allocate first = std::get<ipam::Allocate>(std::move(write.command.body));
+  ipam::Operation twin = read_twin(fields, first);
+  ipam::Transaction both;
+  both.operations.push_back({std::move(first), {}});
+  both.operations.push_back(std::move(twin));
+  write.command.body = std::move(both);
+  write.render = render_dual_stack;
 }
 
 Body create_allocation(const Call& call) {
@@ -208,13 +306,14 @@ Body create_allocation(const Call& call) {
   command.description = fields.text("description", ipam::description_bytes_max);
   command.tags = fields.tags("tags");
   command.ttl_seconds = read_ttl(fields);
-  if (!fields.has_only(basic_allocation_fields))
-    command.options = read_options(fields, command.count);
+  const bool is_basic = fields.has_only(basic_allocation_fields);
+  if (!is_basic) command.options = read_options(fields, command.count);
   refuse_mac_on_block(fields, command);
   if (command.ttl_seconds && command.options && command.options->expires_at)
     fields.complain(Problem::invalid_field, "give ttl or expires_at, not both");
   read_network(fields, command);
   write.render = render_created_allocation;
+  if (!is_basic) read_dual_stack(fields, write);
   if (!call.query.pairs().empty()) apply_expansion(call, body);
   return body;  // The router responds with the problem of the fields, if they have one.
 }
@@ -255,7 +354,10 @@ Routes allocation_creation_routes() {
                                       "where",
                                       "override",
                                       "reservation_id",
-                                      "adopt"}),
+                                      "adopt",
+                                      "dual_stack",
+                                      "twin",
+                                      "twin_of"}),
        .operation = {"allocation.create"},
        .networks = {.in_field = "network_id"},
        .group = "allocations",
@@ -264,7 +366,8 @@ Routes allocation_creation_routes() {
        .returns = "Allocations",
        .problems = {invalid_field, network_not_found, vrf_not_found, network_not_active,
                     network_full, address_in_use, address_not_usable, address_in_quarantine,
-                    address_reserved, hostname_in_use, reservation_not_found}},
+                    address_reserved, hostname_in_use, reservation_not_found, no_twin_network,
+                    nat_port_in_use}},
   };
 }
 

@@ -9,6 +9,8 @@ namespace api {
 
 base::Boxed<ipam::NetworkModel> read_model_field(Fields& fields) {
   const auto text = fields.unchecked_text("like");
+  const bool keeps_vlans = fields.boolean("keep_vlans").value_or(false);
+  if (keeps_vlans && !text) fields.refuse("keep_vlans", "keep_vlans requires like");
   if (!text) return {};
   // Without `cidr`, the strategy chooses a free block and is no setting of the network.
   ipam::NetworkModel model{.has_own_tags = fields.given("tags"),
@@ -18,7 +20,8 @@ base::Boxed<ipam::NetworkModel> read_model_field(Fields& fields) {
                            .has_own_strategy = fields.has("cidr") && fields.given("strategy"),
                            .has_own_quarantine = fields.given("quarantine_seconds"),
                            .has_own_threshold = fields.given("threshold_percent"),
-                           .has_own_pool = fields.given("pool")};
+                           .has_own_pool = fields.given("pool"),
+                           .keeps_vlans = keeps_vlans};
   if (const auto id = ipam::parse_network_id(*text)) {
     model.id = *id;
   } else if (!text->contains('/')) {

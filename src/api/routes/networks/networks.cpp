@@ -277,7 +277,7 @@ Routes network_routes() {
        .traits = Trait::plan_write,
        .body = {required("cidr"), "description", "tags", "vrf", "status", "strategy", "gateway",
                 "quarantine_seconds", "threshold_percent", "metadata", "vlan", "pool", "comments",
-                "like", "force"},
+                "like", "keep_vlans", "force"},
        .operation = {"network.create"},
        .group = "networks",
        .summary = "Create a network",

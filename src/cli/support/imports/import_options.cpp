@@ -89,6 +89,9 @@ CommandSpec import_spec() {
        {"clear-empty", 0, "",
         "erase an existing value if the file has an empty value for that field; use with "
         "--on-conflict update"},
+       {"move-hosts", 0, "",
+        "if a row has a free address and the name of a host whose address the file does not list, "
+        "move that host"},
        {"strict", 0, "",
         "import nothing and fail if a row is refused, an edit is invalid or not applied, an "
         "address is left unprotected, a holder is replaced or a secret column is not mapped"},

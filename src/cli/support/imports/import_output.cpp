@@ -207,8 +207,10 @@ boost::json::object import_report_json(const ImportTotals& totals, const transfe
     if (!warning.reason.empty()) entry["reason"] = warning.reason;
     if (warning.kind != ipam::WarningKind::other)
       entry["kind"] = std::string(ipam::warning_kind_name(warning.kind));
-    if (const auto& host = warning.earlier_host)
+    if (const auto& host = warning.earlier_host) {
       entry["earlier_host"] = {{"ip", host->ip}, {"vrf", host->vrf}};
+      if (host->can_move) entry["earlier_host"].as_object()["can_move"] = true;
+    }
     warnings.push_back(std::move(entry));
   }
   boost::json::object report = {{"created", totals.created},
@@ -389,7 +391,8 @@ ipam::WarningKind kind_of_import_warning(const boost::json::value& warning) {
 std::optional<transfer::EarlierHost> earlier_host_of(const boost::json::value& warning) {
   const boost::json::object* const host = client::member(warning, "earlier_host").if_object();
   if (host == nullptr) return std::nullopt;
-  return transfer::EarlierHost{text_of(*host, "ip"), text_of(*host, "vrf")};
+  return transfer::EarlierHost{text_of(*host, "ip"), text_of(*host, "vrf"),
+                               host->contains("can_move")};
 }
 
 void ImportTotals::add_ignored(std::string_view kind, std::uint64_t count) {

@@ -107,6 +107,8 @@ void Catalog::update_terms(const Object& object, Update update) {
     update_or_batch(Term::owner(owner));
     for (const Term prefix : Term::owner_prefixes(owner)) update_or_batch(prefix);
   }
+  if constexpr (std::is_same_v<Object, Allocation>)
+    if (object.origin) update_or_batch(Term::host(object.origin->first));
   if constexpr (std::is_same_v<Object, Network>) {
     // Mark the network's VLAN as touched even if other networks use it too. In command version 3,
     // any network of an implicit VLAN can change the VLAN's name.

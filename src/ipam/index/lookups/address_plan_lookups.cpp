@@ -19,6 +19,17 @@ const AddressPlan::OrderedNetworks& AddressPlan::networks_in_order(Term term) {
   return ordered;
 }
 
+PackedAllocation AddressPlan::allocation_of_host(AllocationId first) const {
+  PackedAllocation found = allocation(first);
+  if (found) return found;
+  catalog_.terms(Table::allocations).visit(Term::host(first), 0, [&](std::uint64_t id) {
+    const PackedAllocation one = allocation(AllocationId(id));
+    if (one.unpacked().host().first == first) found = one;
+    return !found;
+  });
+  return found;
+}
+
 void AddressPlan::add_lookups(const NetworkState& state) {
   const Network& network = state.network;
   for_each_term_of(network, [&](Term term) {

@@ -91,6 +91,8 @@ std::vector<Term> Term::owner_prefixes(std::string_view text) {
   return terms;
 }
 
+Term Term::host(AllocationId first) { return {Space::host, std::to_string(first.value()), {}}; }
+
 Term Term::link(const VlanPlace& place) {
   return {Space::link, place.group, std::to_string(place.vid)};
 }

@@ -35,6 +35,8 @@ class Term {
   // Returns the terms for the leading segments of an owner, such as "a/" and "a/b/" for "a/b/c".
   // Allocations are indexed under these terms. The result is empty if the text has no slash.
   static std::vector<Term> owner_prefixes(std::string_view text);
+  // Returns the term for the later allocations of the host that began with `first`.
+  static Term host(AllocationId first);
   // Returns the term for the networks that belong to the VLAN at `place`.
   static Term link(const VlanPlace& place);
   // These three functions return the terms under which every VLAN is indexed.
@@ -67,6 +69,7 @@ class Term {
     vlan_field,
     any,
     named_link,
+    host,
   };
   Term(Space space, std::string_view first, std::string_view second);
 

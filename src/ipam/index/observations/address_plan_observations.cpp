@@ -2,6 +2,7 @@
 // addresses that they leave. This work is not counted in steps(). All nodes must count the same
 // number of steps, but they build their caches at different times.
 #include <algorithm>
+#include <array>
 #include <vector>
 
 #include "base/assert.hpp"
@@ -33,9 +34,46 @@ struct UnobservedUpkeep {
   const AddressSet& allocatable() const {
     if (observations.size() == 0) return unvacated();
     bring_up_to_date();
-    return cache.set ? *cache.set : cached_unvacated();
+    return cached_allocatable();
   }
 
+  // A new entry never discards the other two sets, because a caller may still be reading them.
+  const AddressSet& unnamed() const {
+    if (plan.nat().empty()) return allocatable();
+    bring_up_to_date();
+    if (cache.nat_epoch != plan.nat_epoch()) {
+      const auto& [first, last, count] = state.usable;
+      cache.nat_epoch = plan.nat_epoch();
+      cache.unnamed.reset();
+      if (plan.nat().may_name(first, last.value))
+        cache.unnamed = std::make_unique<AddressSet>(first.value, last.value);
+      refresh_unnamed(first.value, last.value);
+    }
+    return cache.unnamed ? *cache.unnamed : cached_allocatable();
+  }
+
+  void refresh_unnamed(U128 first, U128 last) const {
+    if (!cache.is_valid || cache.nat_epoch != plan.nat_epoch()) return;
+    const Family family = state.network.prefix.base.family;
+    if (!cache.unnamed) {
+      if (plan.nat().may_name({family, first}, last)) cache.nat_epoch = 0;
+      return;
+    }
+    copy_runs(
+        cached_allocatable(), *cache.unnamed, first, last,
+        [&](U128 from, U128 to, const auto& omit) {
+          while (const auto* const one = plan.nat().find(state.network.vrf, {family, from}, to)) {
+            const U128 named = one->entry.outside.value;
+            omit(named, named);
+            if (named == to) break;
+            from = named + 1;
+          }
+        });
+  }
+
+  const AddressSet& cached_allocatable() const {
+    return cache.set ? *cache.set : cached_unvacated();
+  }
   const AddressSet& cached_unvacated() const { return cache.unvacated ? *cache.unvacated : source; }
 
   void bring_up_to_date() const {
@@ -92,6 +130,7 @@ struct UnobservedUpkeep {
                     return true;
                   });
                 });
+    refresh_unnamed(first, last);
   }
 
   // Makes `copy` equal to `original` in [first, last], except for what `find_holes` omits from each
@@ -137,6 +176,40 @@ const AddressSet& AddressPlan::allocatable(const NetworkState& state) const {
 
 const AddressSet& AddressPlan::allocatable_withheld(const NetworkState& state) const {
   return upkeep_of_withheld(*this, state).allocatable();
+}
+
+const AddressSet& AddressPlan::unnamed(const NetworkState& state) const {
+  return upkeep_of_free(*this, state).unnamed();
+}
+
+const AddressSet& AddressPlan::unnamed_withheld(const NetworkState& state) const {
+  return upkeep_of_withheld(*this, state).unnamed();
+}
+
+void AddressPlan::index_nat(const Allocation* before, const Allocation* after) {
+  const auto nat_in = [](const Allocation* host) {
+    return host != nullptr && has_nat(metadata_of(*host))
+               ? std::optional(nat_of(metadata_of(*host)))
+               : std::nullopt;
+  };
+  const std::array versions = {nat_in(before), nat_in(after)};
+  if (!versions[0] && !versions[1]) return;
+  const Allocation& host = *(after != nullptr ? after : before);
+  if (const auto& old = versions[0]) nat_.remove(host.id, *old);
+  if (const auto& added = versions[1]) nat_.add(host.id, *added);
+  for (const std::optional<HostNat>& nat : versions) {
+    const VrfId vrf = nat ? nat_.outside_vrf(*nat, network(host.network_id)->network.vrf) : VrfId();
+    if (!nat || !vrf) continue;
+    for (const NatEntry& entry : nat->entries) {
+      const NetworkState* const state = network_of(vrf, entry.outside);
+      if (state == nullptr || entry.outside < state->usable.first ||
+          state->usable.last < entry.outside)
+        continue;
+      const U128 value = entry.outside.value;
+      upkeep_of_free(*this, *state).refresh_unnamed(value, value);
+      if (state->withheld) upkeep_of_withheld(*this, *state).refresh_unnamed(value, value);
+    }
+  }
 }
 
 const AddressSet& AddressPlan::unvacated(const NetworkState& state) const {

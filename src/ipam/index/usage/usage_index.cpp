@@ -186,18 +186,24 @@ void UsageIndex::measure_addresses(const NetworkState& state, MeasuredUse& use) 
 
 UsageHistory UsageIndex::history_of_hosts(const NetworkState& state, Day today) const {
   // Allocations that moved here can be older than the network, but the ended ones stayed behind.
-  Day first = std::max(usage_day(state.network.created_at), usage_day(history_begin_) + 1);
+  // Only those of its former networks are known.
+  const Network& network = state.network;
+  const TimeMs since = network.former ? network.former->since : network.created_at;
+  Day first = std::max(usage_day(since), usage_day(history_begin_) + 1);
   if (retention_ > 0) first = std::max(first, today - std::min(today, usage_day(retention_)) + 1);
   UsageHistory history = empty_history(first, today);
   std::int64_t before = 0;
   if (const auto& active = state.usage.hosts)
     before = active->total() - add_to_history(*active, today, history);
-  const NetworkId id = state.network.id;
-  for (auto it = ended_.lower_bound({id}); it != ended_.end() && it->first.network == id; ++it) {
-    const Reservation* const around = plan_.reservation(it->first.reservation);
-    if (around == nullptr || around->revision != it->first.reserved_at)
-      before -= add_to_history(it->second, today, history);
-  }
+  const auto add_ended = [&](NetworkId id) {
+    for (auto it = ended_.lower_bound({id}); it != ended_.end() && it->first.network == id; ++it) {
+      const Reservation* const around = plan_.reservation(it->first.reservation);
+      if (around == nullptr || around->revision != it->first.reserved_at)
+        before -= add_to_history(it->second, today, history);
+    }
+  };
+  add_ended(network.id);
+  if (network.former) std::ranges::for_each(network.former->ids, add_ended);
   history.began_empty = before == 0;
   return history;
 }

@@ -1,6 +1,7 @@
 // A vacated address was given up on paper, but a device may still use it: a former gateway, the old
-// address of a moved host, or a former part of a DHCP pool. No automatic choice takes it. This code
-// does no I/O.
+// address of a moved host, or a former part of a DHCP pool. A firewall may likewise still forward
+// the addresses of a NAT mapping that has ended. No automatic choice takes a vacated address. This
+// code does no I/O.
 #pragma once
 
 #include <string_view>
@@ -15,12 +16,13 @@ inline constexpr std::size_t vacated_ranges_max = 100'000;
 
 // Of two causes with the same last day, the greater one counts, but see vacate() in vacating.cpp.
 // Values are written to disk: never reuse one.
-enum class VacatedBy : std::uint8_t { gateway = 1, move = 2, pool = 3 };
+enum class VacatedBy : std::uint8_t { gateway = 1, move = 2, pool = 3, nat = 4 };
 constexpr bool is_valid(VacatedBy cause) {
-  return cause >= VacatedBy::gateway && cause <= VacatedBy::pool;
+  return cause >= VacatedBy::gateway && cause <= VacatedBy::nat;
 }
 constexpr std::string_view to_string(VacatedBy cause) {
   if (cause == VacatedBy::gateway) return "gateway";
+  if (cause == VacatedBy::nat) return "nat";
   return cause == VacatedBy::move ? "move" : "pool";
 }
 

@@ -35,6 +35,10 @@ struct AllocateOptions : AllocationExtras {
   ReservationId reservation = {};
   bool reuses = false;  // returns the allocation that has the hostname, if there is one
   std::optional<bool> adopts = {};  // Whether the host is the observed device, if the client says.
+  // A move has computed `ip` from an offset, so nobody has chosen it (computed_moves.hpp).
+  bool is_computed = false;
+  // The address is the other half of this host. Its network may then be 0 (twin_decisions.hpp).
+  AllocationId twin_of = {};
 
   static void fields(auto& it, auto visit) {
     visit(it.ip, it.force, it.range_start, it.range_end, it.exclude, it.align, it.scattered,
@@ -42,7 +46,7 @@ struct AllocateOptions : AllocationExtras {
     AllocationExtras::fields(it, visit);
     visit(base::since(2, it.expires_at));
     visit(base::since(4, it.overrides), base::since(4, it.reservation), base::since(6, it.reuses));
-    visit(base::since(7, it.adopts));
+    visit(base::since(7, it.adopts), base::since(14, it.is_computed), base::since(14, it.twin_of));
   }
   friend bool operator==(const AllocateOptions&, const AllocateOptions&) = default;
 };

@@ -37,11 +37,13 @@ struct NetworkModel {
   bool has_own_quarantine = false;
   bool has_own_threshold = false;
   bool has_own_pool = false;
+  // The copy will replace the model, so it repeats every subnet with all of its metadata.
+  bool keeps_vlans = false;
 
   static void fields(auto& it, auto visit) {
-    visit(it.id, it.prefix, it.has_own_tags, it.has_own_gateway, it.has_own_vlan,
-          it.has_own_status, it.has_own_strategy, it.has_own_quarantine, it.has_own_threshold,
-          it.has_own_pool);
+    visit(it.id, it.prefix, it.has_own_tags, it.has_own_gateway, it.has_own_vlan, it.has_own_status,
+          it.has_own_strategy, it.has_own_quarantine, it.has_own_threshold, it.has_own_pool,
+          base::since(14, it.keeps_vlans));
   }
   friend bool operator==(const NetworkModel&, const NetworkModel&) = default;
 };

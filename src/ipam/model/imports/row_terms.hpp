@@ -57,6 +57,8 @@ struct RowTerms {
   // For these custom fields, the row has the value of their column, but its cell `metadata` had
   // this one. The revision cannot tell which was edited.
   Metadata rivals = {};
+  // The row corrects the address of this allocation, whose host therefore moves there.
+  AllocationId moved_host = {};
 
   static void fields(auto& it, auto visit) {
     visit(it.network, it.resets, base::since(4, it.encoded_hints));
@@ -66,6 +68,7 @@ struct RowTerms {
     visit(base::since(6, it.seen), base::since(6, it.former_holder));
     visit(base::since(7, it.own), base::since(7, it.excuses_own_cells),
           base::since(7, it.is_status_stated), base::since(7, it.rivals));
+    visit(base::since(14, it.moved_host));
   }
   friend bool operator==(const RowTerms&, const RowTerms&) = default;
 };

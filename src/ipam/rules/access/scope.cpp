@@ -93,6 +93,11 @@ struct ScopeCheck {
   Checked operator()(const Allocate& command) const {
     if (command.where) return in(*command.where);
     const auto* id = std::get_if<NetworkId>(&command.network);
+    // The decision keeps a twin in the VRF of its other half.
+    if (command.options && command.options->twin_of) {
+      TRY_VOID(in(command.options->twin_of));
+      return id != nullptr && *id ? in(*id) : Checked();
+    }
     return id != nullptr && *id ? in(*id) : in(command.vrf);
   }
   Checked operator()(const CreateReservation& command) const {

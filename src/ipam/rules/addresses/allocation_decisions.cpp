@@ -9,11 +9,14 @@
 #include "ipam/rules/access/allocator_limits.hpp"
 #include "ipam/rules/access/grant_check.hpp"
 #include "ipam/rules/addresses/full_networks.hpp"
+#include "ipam/rules/addresses/host_moves.hpp"
 #include "ipam/rules/addresses/live_hosts.hpp"
+#include "ipam/rules/addresses/nat_rules.hpp"
 #include "ipam/rules/addresses/placement.hpp"
 #include "ipam/rules/addresses/reuse.hpp"
 #include "ipam/rules/addresses/selection.hpp"
 #include "ipam/rules/addresses/taking.hpp"
+#include "ipam/rules/addresses/twin_decisions.hpp"
 #include "ipam/rules/addresses/vacated_texts.hpp"
 #include "ipam/rules/decision.hpp"
 #include "ipam/rules/networks/tenants.hpp"
@@ -129,13 +132,26 @@ Outcome hand_out(Decision& decision, const NetworkState& state, const Allocate& 
     allocation.extras.set(options);
     if (options.expires_at) allocation.expires_at = options.expires_at;
   }
+  const PackedAllocation former = moving_host(decision);
+  if (former && decision.rules.hosts_keep_identity) allocation.origin.set(former.unpacked().host());
   if (auto checked = check_withheld_address(decision, state, allocation, claim); !checked)
     return checked.error();
+  // An obstacle is the better error, and lets an import update the host that is there.
+  if (allocation.extras && has_nat(allocation.extras->metadata) &&
+      !find_obstacle(decision, state, {allocation.first, allocation.last}, claim)) {
+    const Allocation before = former ? former.unpacked() : Allocation();
+    if (auto checked = check_nat(decision, former ? &before : nullptr, allocation); !checked)
+      return checked.error();
+  }
   const bool was_reached = state.is_threshold_reached();
   if (const auto found = take_addresses(decision, state, allocation, claim))
     return std::visit(Refusal{decision, state, allocation.first, count}, *found);
   if (decision.released != nullptr) decision.released->note_taken(allocation);
-  if (claim.overrides.observation) warn_of_other_device(decision, state.network.vrf, allocation);
+  if (claim.overrides.observation) {
+    warn_of_other_device(decision, state.network.vrf, allocation);
+    if (!decision.plan.nat().empty())
+      warn_of_taken_outside(decision, state.network.vrf, allocation);
+  }
   ++decision.counters.next_allocation;
   decision.changes.emplace_back(std::in_place_type<AllocationPut>, allocation);
   std::string details = sentence("Allocated", allocation, state.network);
@@ -162,6 +178,15 @@ Error with_skipped(Error error, U128 count) {
         "; {} skipped because {} seen on the network in the last {} days",
         count == 1 ? "1 address was" : to_string(count) + " addresses were",
         count == 1 ? "it was" : "they were", observation_days_max);
+  return error;
+}
+
+Error with_named(const Decision& decision, const NetworkState& state, Error error) {
+  const AddressPlan& plan = decision.plan;
+  if (!decision.rules.nat_is_checked || error.code != ErrorCode::network_full) return error;
+  const U128 all = plan.allocatable(state).free_count();
+  if (const U128 count = all - plan.unnamed(state).free_count(); count > 0)
+    error.detail += fmt::format("; NAT entries name {} of its free addresses", to_string(count));
   return error;
 }
 
@@ -247,11 +272,21 @@ Error no_room(const AddressPlan& plan, const NetworkState& state, const Allocate
 Outcome hand_out_scattered(Decision& decision, const NetworkState& state, const Allocate& command,
                            Placement& placement) {
   if (placement.free_count() < command.count) return no_room(decision.plan, state, command);
+  // Nothing may refuse a record, or take its address, once the first one exists.
+  const auto is_exclusive = [&state](const NatEntry& entry) {
+    return entry.has_ports() || state.network.prefix.contains(entry.outside);
+  };
+  if (decision.rules.nat_is_checked && command.count > 1 &&
+      std::ranges::any_of(nat_of(command.options->metadata).entries, is_exclusive))
+    return Error{ErrorCode::invalid_argument,
+                 "several hosts cannot share these NAT entries, so allocate each separately"};
   std::vector<Allocation> made;
   for (std::uint64_t i = 0; i < command.count; ++i) {
     const auto first = placement.find(1);
     ASSERT(first);
-    made.push_back(std::get<Allocation>(hand_out(decision, state, command, *first, 1)));
+    Outcome outcome = hand_out(decision, state, command, *first, 1);
+    if (made.empty() && std::holds_alternative<Error>(outcome)) return outcome;
+    made.push_back(std::get<Allocation>(std::move(outcome)));
   }
   return made;
 }
@@ -284,6 +319,10 @@ std::optional<U128> sticky_address(Decision& decision, const NetworkState& state
       (address < state.usable.first || state.usable.last < address))
     claim.overrides = {.usable_range = decision.plan.is_held(state, address.value),
                        .gateway = true};
+  claim.takes_exposed = true;
+  if (decision.rules.nat_is_checked &&
+      decision.plan.nat().find(state.network.vrf, address, address.value) != nullptr)
+    return std::nullopt;
   if (!is_wanted || find_obstacle(decision.plan, state, {address, address}, claim))
     return std::nullopt;
   return address.value;
@@ -372,6 +411,7 @@ Error hostname_in_use(const NetworkState& state, std::string_view hostname,
 }
 
 Outcome Decision::decide(const Allocate& command) {
+  if (command.options && command.options->twin_of) return allocate_twin(*this, command);
   if (command.options && command.options->reuses)
     if (auto found = reuse_allocation(*this, command)) return *std::move(found);
   const std::string purpose =
@@ -429,12 +469,14 @@ Outcome Decision::decide(const Allocate& command) {
   if (command.options || (network.extras && network.extras->strategy != Strategy::first)) {
     Outcome outcome = allocate_with_options(*this, *state, command);
     if (auto* const error = std::get_if<Error>(&outcome))
-      *error = with_waiting(*this, std::move(*error), state,
+      *error = with_waiting(*this, with_named(*this, *state, std::move(*error)), state,
                             plan.reservation(command.options.value_or_default().reservation));
     return outcome;
   }
   const auto first = choosable(*this, *state).first_fit(command.count);
-  if (!first) return with_waiting(*this, network_full(plan, *state, command), state);
+  if (!first)
+    return with_waiting(*this, with_named(*this, *state, network_full(plan, *state, command)),
+                        state);
   return hand_out(*this, *state, command, *first, command.count);
 }
 

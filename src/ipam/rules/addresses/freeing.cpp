@@ -16,6 +16,7 @@
 #include "ipam/rules/addresses/host_moves.hpp"
 #include "ipam/rules/addresses/live_hosts.hpp"
 #include "ipam/rules/addresses/moved_observations.hpp"
+#include "ipam/rules/addresses/nat_rules.hpp"
 #include "ipam/rules/addresses/pool_warnings.hpp"
 #include "ipam/rules/addresses/vacating.hpp"
 
@@ -63,7 +64,7 @@ void keep_lease(Decision& decision, const NetworkState& state, const Observation
 // they would make the next holder look stale.
 void forget_ended_host(Decision& decision, VrfId vrf, const Allocation& ended, Ending ending,
                        std::optional<ProtectedFrom> move) {
-  if (ending == Ending::undo || ending == Ending::undo_into_pool)
+  if (ending != Ending::release && ending != Ending::expiry)
     return note_remaining_host(decision, vrf, ended);
   if (!decision.rules.releases_keep_other_devices) {
     if (ending == Ending::release || !decision.rules.expiry_keeps_observations)
@@ -133,6 +134,7 @@ void end_allocation(Decision& decision, AllocationId id, Ending ending, Allocati
   const NetworkState& state = *decision.plan.network(active.network_id());
   const bool was_reached = state.is_threshold_reached();
   const bool expires = ending == Ending::expiry;
+  if (ending == Ending::undo_of_move) give_up_host(decision, active);
   Allocation ended = decision.plan.remove_allocation(id);
   ended.status = expires ? AllocationStatus::expired : AllocationStatus::released;
   ended.released_at = decision.counters.now;
@@ -141,6 +143,8 @@ void end_allocation(Decision& decision, AllocationId id, Ending ending, Allocati
   if (successor) details = with_successor(std::move(details), successor);
   const AddressRange range{ended.first, ended.last};
   remember_owner(decision, ended);
+  if (ended.extras || !decision.plan.nat().empty())
+    end_nat(decision, state.network.vrf, ended, successor || ending == Ending::undo_of_move);
   const std::optional<ProtectedFrom> move = protection_of_move(decision, ended);
   if (decision.released != nullptr)
     decision.released->add(state.network.vrf, range, move == ProtectedFrom::release);

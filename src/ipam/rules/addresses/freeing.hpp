@@ -12,7 +12,7 @@ namespace ipam {
 // Why an allocation ends. Only a release can mean that the host is gone, so only a release deletes
 // the host's recent observations. Only `undo_into_pool` starts no quarantine: it returns the
 // addresses of an imported name to the DHCP server, which knows whether they are leased.
-enum class Ending : std::uint8_t { release, expiry, undo, undo_into_pool };
+enum class Ending : std::uint8_t { release, expiry, undo, undo_into_pool, undo_of_move };
 
 // Ends an active allocation, and records the change and its audit entry. `successor` is the new
 // allocation of a host that moves.

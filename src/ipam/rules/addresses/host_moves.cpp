@@ -98,6 +98,7 @@ class MovePairing {
       return guess(at, plan_.allocation(release.id).unpacked(), allocation_at(at + 1));
     moves_.hosts[release.id] = ProtectedFrom::release;
     moves_.copies[at - 1] = true;
+    if (makes_one_record(*allocation_at(at - 1))) moves_.stated[at - 1] = release.id;
   }
 
   // A transaction that releases more than moves_max hosts in this way is refused.

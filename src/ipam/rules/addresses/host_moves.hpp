@@ -26,6 +26,9 @@ struct HostTraces {
 struct HostMoves {
   std::map<AllocationId, ProtectedFrom> hosts = {};
   std::vector<bool> copies = {};  // Marks each operation that repeats a released host's record.
+  // The allocations that stated moves release, by the operation that allocates the new address.
+  std::map<std::size_t, AllocationId> stated = {};
+  AllocationId moving = {};  // This is the entry of `stated` for the current operation.
   // These are put back after the next allocation, and after the last operation.
   HostTraces until_next = {};
   std::vector<HostTraces> until_last = {};
@@ -35,6 +38,12 @@ struct HostMoves {
 // any allocation has the same MAC address or hostname. A host with neither moves if the newest
 // earlier allocation has neither.
 HostMoves moves_of(const Decision& decision, const Transaction& transaction);
+
+// Returns the allocation whose host gets its new address from the current operation, if any.
+inline PackedAllocation moving_host(const Decision& decision) {
+  const bool is_move = decision.host_moves != nullptr && decision.host_moves->moving;
+  return is_move ? decision.plan.allocation(decision.host_moves->moving) : PackedAllocation();
+}
 
 // Returns true if the allocation repeats everything that describes the host.
 bool copies_host(const Catalog& catalog, const Allocate& copy, const Allocation& host);

@@ -5,6 +5,9 @@
 
 #include "base/assert.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
+#include "ipam/rules/addresses/aging.hpp"
+#include "ipam/rules/addresses/freeing.hpp"
+#include "ipam/rules/addresses/nat_rules.hpp"
 #include "ipam/rules/addresses/vacating.hpp"
 #include "ipam/rules/decision.hpp"
 #include "ipam/rules/addresses/aging.hpp"
@@ -128,6 +131,7 @@ Outcome Decision::decide(const UpdateAllocation& command) {
                              to_rfc3339(*after.expires_at), held_range(after.first, after.last))};
   const std::string fields = changed_fields(before, after);
   if (fields.empty()) return before;
+  if (auto checked = check_nat(*this, &before, after); !checked) return checked.error();
   note_change(after, before, counters.now, version);
   put_allocation(after);
   if (command.metadata) note_replacement(*this, before, after);

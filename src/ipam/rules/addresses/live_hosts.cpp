@@ -52,15 +52,16 @@ std::optional<U128> ReleasedRanges::end_of_range(VrfId vrf, const Address& addre
   return last.value;
 }
 
-const AddressSet& ReleasedRanges::remainder(AddressPlan& plan, const NetworkState& state) {
+const AddressSet& ReleasedRanges::remainder(AddressPlan& plan, const NetworkState& state,
+                                            const AddressSet& all) {
   const Network& network = state.network;
   if (const auto known = remainders_.find(network.id); known != remainders_.end())
     return known->second;
   auto range = ranges_.upper_bound({network.vrf, network.prefix.base});
   if (end_of_range(network.vrf, network.prefix.base)) --range;
   const auto end = ranges_.upper_bound({network.vrf, network.prefix.last()});
-  if (range == end) return plan.allocatable(state);
-  AddressSet& rest = remainders_.emplace(network.id, plan.allocatable(state)).first->second;
+  if (range == end) return all;
+  AddressSet& rest = remainders_.emplace(network.id, all).first->second;
   plan.note_steps(rest.run_count() / copied_runs_per_step);
   for (; range != end; ++range) {
     plan.note_steps(1);
@@ -72,6 +73,11 @@ const AddressSet& ReleasedRanges::remainder(AddressPlan& plan, const NetworkStat
 void ReleasedRanges::note_taken(const Allocation& allocation) {
   if (const auto known = remainders_.find(allocation.network_id); known != remainders_.end())
     take_runs(known->second, allocation.first.value, allocation.last.value);
+}
+
+void ReleasedRanges::note_named(NetworkId network, const Address& outside) {
+  if (const auto known = remainders_.find(network); known != remainders_.end())
+    take_runs(known->second, outside.value, outside.value);
 }
 
 void warn_of_other_device(Decision& decision, VrfId vrf, const Allocation& host) {

@@ -20,10 +20,12 @@ class ReleasedRanges {
   // Returns the last address of the released range that contains `address`, if there is one.
   std::optional<U128> end_of_range(VrfId vrf, const Address& address) const;
 
-  // Returns AddressPlan::allocatable() without the released addresses.
-  const AddressSet& remainder(AddressPlan& plan, const NetworkState& state);
+  // Returns `all`, which has the network's choosable addresses, without the released ones.
+  const AddressSet& remainder(AddressPlan& plan, const NetworkState& state, const AddressSet& all);
   // Must follow each new allocation.
   void note_taken(const Allocation& allocation);
+  // Must follow each new NAT entry whose outside address lies in a network.
+  void note_named(NetworkId network, const Address& outside);
   // Must follow every other change of the free addresses, apart from a release.
   void forget_remainders() { remainders_.clear(); }
 
@@ -36,8 +38,10 @@ class ReleasedRanges {
 
 // Returns the addresses from which ipam may choose. The set stays current while it allocates them.
 inline const AddressSet& choosable(Decision& decision, const NetworkState& state) {
-  return decision.released != nullptr ? decision.released->remainder(decision.plan, state)
-                                      : decision.plan.allocatable(state);
+  AddressPlan& plan = decision.plan;
+  const AddressSet& all =
+      decision.rules.nat_is_checked ? plan.unnamed(state) : plan.allocatable(state);
+  return decision.released != nullptr ? decision.released->remainder(plan, state, all) : all;
 }
 
 // Warns if a device that may not be the new host was recently seen at one of its addresses.

@@ -25,6 +25,7 @@ std::optional<Obstacle> find_vacated(const AddressPlan& plan, VrfId vrf, const A
   if (claim.takes_vacated) return found;
   const Overrides& overrides = claim.overrides;
   plan.vacated().visit(vrf, range.first, range.last.value, plan.today(), [&](const auto& part) {
+    if (part.cause == VacatedBy::nat && claim.takes_exposed) return true;
     if (!(part.cause == VacatedBy::pool ? overrides.quarantine : overrides.observation))
       found = obstacle::Vacated{part};
     return !found;
@@ -111,7 +112,8 @@ std::vector<Address> free_addresses_in(const AddressPlan& plan, const Reservatio
                                        U128 from, std::size_t limit, CommandVersion version) {
   const NetworkState& network = *plan.network(reservation.network_id);
   ASSERT(network.withheld != nullptr);
-  const AddressSet& unused = plan.allocatable_withheld(network);
+  const AddressSet& unused = rules_of(version).nat_is_checked ? plan.unnamed_withheld(network)
+                                                              : plan.allocatable_withheld(network);
   const auto is_gateway = [&](const Address& address) {
     if (!rules_of(version).gateways_are_reserved) return network.withheld->gateway == address.value;
     return stands_for_gateway(reservation) ||

@@ -21,6 +21,8 @@ struct Claim {
   // Without this, such an address needs the override `quarantine`, and the other vacated ones
   // `observation`.
   bool takes_vacated = false;
+  // The address returns to its former owner, so the end of its NAT mapping is no obstacle.
+  bool takes_exposed = false;
 };
 
 // The reasons why addresses cannot be allocated. The pointers in these structs are valid until the

@@ -16,22 +16,9 @@ namespace {
 
 constexpr std::size_t vacated_ranges_named_max = 8;  // A warning must fit into a header.
 
-// Sorts the ranges, and joins those that overlap or touch.
-void join_vacated(std::vector<VacatedRange>& ranges) {
-  std::ranges::sort(ranges, {}, &VacatedRange::first);
-  std::vector<VacatedRange> joined;
-  for (const VacatedRange& range : ranges) {
-    if (!joined.empty() &&
-        (range.first <= joined.back().last || range.first.value == joined.back().last.value + 1))
-      joined.back().last = std::max(joined.back().last, range.last);
-    else
-      joined.push_back(range);
-  }
-  ranges = std::move(joined);
-}
-
 std::string_view origin_of(VacatedBy cause, bool is_one) {
   if (cause == VacatedBy::pool) return "left a DHCP pool";
+  if (cause == VacatedBy::nat) return is_one ? "was in a NAT mapping" : "were in NAT mappings";
   if (cause == VacatedBy::gateway) return is_one ? "was a gateway" : "were gateways";
   return is_one ? "belonged to a host that has moved" : "belonged to hosts that have moved";
 }
@@ -39,8 +26,15 @@ std::string_view origin_of(VacatedBy cause, bool is_one) {
 // Unlike origin_of(), this also fits a dry run of the write that vacates the addresses.
 std::string_view vacating_of(VacatedBy cause, bool is_one) {
   if (cause == VacatedBy::pool) return is_one ? "leaves a DHCP pool" : "leave a DHCP pool";
+  if (cause == VacatedBy::nat)
+    return is_one ? "is in a NAT mapping that ends" : "are in NAT mappings that end";
   if (cause == VacatedBy::gateway) return is_one ? "stops being a gateway" : "stop being gateways";
   return is_one ? "belongs to a host that moves" : "belong to hosts that move";
+}
+
+std::string_view user_of(VacatedBy cause) {
+  if (cause == VacatedBy::nat) return "firewall rule";
+  return cause == VacatedBy::pool ? "client" : "device";
 }
 
 // One sentence can describe the ranges of each group.
@@ -55,16 +49,33 @@ std::string vacated_sentences(const AddressPlan& plan, const std::vector<Vacated
                               std::string_view state, decltype(&origin_of) cause_of = origin_of) {
   const VacatedRange& lowest = ranges.front();
   const bool is_one = lowest.first == ranges.back().last;
-  const std::string_view amount = ranges.size() > 1 ? "Some addresses of " : "";
-  return fmt::format("{}{} {}, and {} {} through {}. When no {} uses {} any more, run {}.",
-                     amount.empty() && !is_one ? "The addresses " : amount,
-                     held_range(lowest.first, ranges.back().last), cause_of(lowest.cause, is_one),
-                     is_one ? "is" : "are", state, date_text(lowest.last_day),
-                     lowest.cause == VacatedBy::pool ? "client" : "device", is_one ? "it" : "them",
+  std::string subject = held_range(lowest.first, ranges.back().last);
+  // The two ends of a NAT entry lie far apart.
+  if (ranges.size() == 2 && lowest.cause == VacatedBy::nat)
+    subject = held_range(lowest.first, lowest.last) + " and " +
+              held_range(ranges.back().first, ranges.back().last);
+  else if (!is_one)
+    subject.insert(0, ranges.size() > 1 ? "Some addresses of " : "The addresses ");
+  return fmt::format("{} {}, and {} {} through {}. When no {} uses {} any more, run {}.", subject,
+                     cause_of(lowest.cause, is_one), is_one ? "is" : "are", state,
+                     date_text(lowest.last_day), user_of(lowest.cause), is_one ? "it" : "them",
                      forgetting_command(plan, ranges));
 }
 
 }  // namespace
+
+void join_vacated(std::vector<VacatedRange>& ranges) {
+  std::ranges::sort(ranges, {}, &VacatedRange::first);
+  std::vector<VacatedRange> joined;
+  for (const VacatedRange& range : ranges) {
+    if (!joined.empty() &&
+        (range.first <= joined.back().last || range.first.value == joined.back().last.value + 1))
+      joined.back().last = std::max(joined.back().last, range.last);
+    else
+      joined.push_back(range);
+  }
+  ranges = std::move(joined);
+}
 
 std::string vacated_origin(const VacatedRange& range) {
   return fmt::format("{} {}", held_range(range.first, range.last),

@@ -4,6 +4,7 @@
 
 #include <span>
 #include <string>
+#include <vector>
 
 #include "ipam/model/addresses/vacated_range.hpp"
 
@@ -11,6 +12,9 @@ namespace ipam {
 
 class AddressPlan;
 struct Decision;
+
+// Sorts the ranges, and joins those that overlap or touch.
+void join_vacated(std::vector<VacatedRange>& ranges);
 
 // Returns words such as "10.0.0.1 was a gateway".
 std::string vacated_origin(const VacatedRange& range);

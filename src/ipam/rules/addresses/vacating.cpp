@@ -13,16 +13,16 @@ namespace {
 
 constexpr std::uint32_t seconds_per_day = 86'400;
 
-Day day_after(const Decision& decision, std::uint32_t seconds) {
+Day day_after(TimeMs start, std::uint32_t seconds) {
   const TimeMs time = TimeMs{1000} * std::min(seconds, quarantine_seconds_max);
-  return day_of(std::min(decision.counters.now + time, time_ms_max));
+  return day_of(std::min(std::clamp<TimeMs>(start, 0, time_ms_max) + time, time_ms_max));
 }
 
 void give_up(Decision& decision, VrfId vrf, const AddressRange& range, VacatedBy cause,
              std::uint32_t seconds = vacated_days * seconds_per_day) {
   if (!decision.rules.addresses_are_vacated || seconds == 0) return;
   decision.notes.given_up.push_back(
-      {{vrf, range.first, range.last, cause, day_after(decision, seconds)}});
+      {{vrf, range.first, range.last, cause, day_after(decision.counters.now, seconds)}});
 }
 
 // A subnet's own lease time may be newer than the leases, so the longest one counts.
@@ -179,7 +179,8 @@ void vacate(Decision& decision, const ProtectionNotes::GivenUp& noted) {
                              there.holds_on(plan.today()) &&
                              (there.cause == VacatedBy::pool) != (range.cause == VacatedBy::pool);
     if (is_combined)
-      combined.push_back({there.vrf, there.first, there.last, std::min(there.cause, range.cause),
+      combined.push_back({there.vrf, there.first, there.last,
+                          there.cause == VacatedBy::pool ? range.cause : there.cause,
                           std::max(there.last_day, range.last_day)});
     if (is_combined ||
         std::tie(there.last_day, there.cause) >= std::tie(range.last_day, range.cause))
@@ -215,6 +216,10 @@ void give_up_host(Decision& decision, PackedAllocation host) {
           {host.first(), host.last()}, VacatedBy::move);
 }
 
+void give_up_exposed(Decision& decision, VrfId vrf, const AddressRange& range) {
+  give_up(decision, vrf, range, VacatedBy::nat);
+}
+
 void give_up_pool(Decision& decision, const Network& network, const AddressRange& range,
                   PoolExit exit) {
   const std::uint32_t seconds = seconds_vacated(decision.plan, network, exit);
@@ -224,6 +229,17 @@ void give_up_pool(Decision& decision, const Network& network, const AddressRange
   for (const FreeRun& part : runs_outside({range.first.value, range.last.value}, router))
     give_up(decision, network.vrf, {{family, part.first}, {family, part.last}}, VacatedBy::pool,
             seconds);
+}
+
+void take_back_vacating(Decision& decision, VrfId vrf, const AddressRange& range, VacatedBy cause,
+                        TimeMs time) {
+  const Day last_day = day_after(time, vacated_days * seconds_per_day);
+  std::vector<AddressRange> marked;
+  decision.plan.vacated().visit(vrf, range.first, range.last.value, 0, [&](const auto& part) {
+    if (part.cause == cause && part.last_day == last_day) marked.push_back({part.first, part.last});
+    return true;
+  });
+  for (const AddressRange& part : marked) cut_vacated(decision, vrf, part);
 }
 
 void carry_vacated(Decision& decision, const Prefix& prefix, VrfId from, VrfId to) {

@@ -14,9 +14,14 @@ namespace ipam {
 void give_up_gateway(Decision& decision, const Network& before, const Network& after);
 // Notes the addresses of a host that is about to be released, because it has moved.
 void give_up_host(Decision& decision, PackedAllocation host);
+// Notes addresses at either end of a NAT mapping whose host has ended.
+void give_up_exposed(Decision& decision, VrfId vrf, const AddressRange& range);
 // Notes a range that has left a pool of the network.
 void give_up_pool(Decision& decision, const Network& network, const AddressRange& range,
                   PoolExit exit);
+// Ends the marks in the range that a write at `time` has set for this cause.
+void take_back_vacating(Decision& decision, VrfId vrf, const AddressRange& range, VacatedBy cause,
+                        TimeMs time);
 // Lets the vacated addresses of `prefix` follow their network to another VRF.
 void carry_vacated(Decision& decision, const Prefix& prefix, VrfId from, VrfId to);
 

@@ -59,9 +59,9 @@ std::string shortened_list(const std::vector<std::string>& names) {
 }
 
 bool CopiedValues::takes(const std::string& key, const std::string& value) {
-  if (names_site_or_tenant(key)) return false;
+  if (names_site_or_tenant(key)) return takes_all_;
   const Catalog& catalog = decision_.plan.catalog();
-  if (key != role_key && !key.starts_with("dhcp.") && !key.starts_with("dns.") &&
+  if (!takes_all_ && key != role_key && !key.starts_with("dhcp.") && !key.starts_with("dns.") &&
       !key.starts_with("capacity.") && catalog.custom_field(ObjectKind::network, key) == nullptr &&
       catalog.custom_field(ObjectKind::reservation, key) == nullptr) {
     omitted_keys_.insert(key);
@@ -94,8 +94,16 @@ void CopiedValues::add_to_network(const ModelPart& part, VrfId vrf, const Prefix
   if (is_subnet) review_text("description", part.network.description);
 }
 
+void CopiedValues::add_all(const Network& part, bool has_own_vlan, Metadata& metadata) {
+  for (const auto& [key, value] : metadata_of(part))
+    if (!metadata.contains(key) && !(has_own_vlan && names_vlan(key)) && takes(key, value))
+      metadata.emplace(key, value);
+  if (part.id != layout_.model().id) review_text("description", part.description);
+}
+
 void CopiedValues::review_text(std::string_view name, const std::string& text) {
-  const bool is_domain = (name == "dns.domain" || name == "dhcp.domain") && !text.empty();
+  const bool is_domain =
+      !takes_all_ && (name == "dns.domain" || name == "dhcp.domain") && !text.empty();
   if (is_domain || mentions_address_in(layout_.model().prefix, text))
     doubtful_entries_.insert(fmt::format("{}={:.60}", name, text));
 }

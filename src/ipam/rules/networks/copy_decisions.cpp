@@ -82,6 +82,7 @@ CreateNetwork with_omitted_settings(CreateNetwork request, const NetworkModel& l
   if (!like.has_own_strategy) extras.strategy = model.strategy;
   if (!like.has_own_threshold) extras.threshold_percent = model.threshold_percent;
   if (!like.has_own_pool) extras.is_pool = model.is_pool;
+  if (like.keeps_vlans && extras.comments.empty()) extras.comments = model.comments;
   if (!like.has_own_status && model.status == NetworkStatus::container)
     extras.status = model.status;
   request.extras.set(std::move(extras));
@@ -92,7 +93,7 @@ CreateNetwork with_omitted_settings(CreateNetwork request, const NetworkModel& l
 class ModelCopier {
  public:
   ModelCopier(Decision& decision, const NetworkModel& like, const Network& model)
-      : decision_(decision), like_(like), layout_(read_layout(decision, model)) {
+      : decision_(decision), like_(like), layout_(read_layout(decision, model, like.keeps_vlans)) {
     // A gateway that the request replaces need not fit.
     if (NetworkExtras extras = model.extras.value_or_default(); like.has_own_gateway) {
       extras.gateway.reset();
@@ -142,7 +143,7 @@ class ModelCopier {
       if (!made)
         return i == 0 ? std::unexpected(made.error())
                       : std::unexpected(blamed_on_model(made.error(), to_string(original)));
-      if (i == 0) inherit_site_and_tenant(metadata_of(**made), labels);
+      if (i == 0 && !like_.keeps_vlans) inherit_site_and_tenant(metadata_of(**made), labels);
       const NetworkId id = (*made)->id;
       const bool is_resized = part.network.prefix.length != original.length;
       for (const Reservation& one : part.reservations)
@@ -167,10 +168,15 @@ class ModelCopier {
                                                       VrfId vrf) {
     const Prefix prefix = command.prefix;
     NetworkExtras extras = command.extras.value_or_default();
-    values_.add_to_network(part, vrf, prefix, extras.metadata);
     const bool is_outermost = part.network.id == layout_.model().id;
-    if (!(is_outermost && like_.has_own_vlan) && find_value(extras.metadata, vlan_key) == nullptr)
-      values_.add_vlan(part.network, extras.metadata);
+    const bool has_own_vlan = is_outermost && like_.has_own_vlan;
+    if (like_.keeps_vlans) {
+      values_.add_all(part.network, has_own_vlan, extras.metadata);
+    } else {
+      values_.add_to_network(part, vrf, prefix, extras.metadata);
+      if (!has_own_vlan && find_value(extras.metadata, vlan_key) == nullptr)
+        values_.add_vlan(part.network, extras.metadata);
+    }
     command.extras.set(std::move(extras));
     command.states_quarantine = true;
     // The parts nest as they do in the model, so they are neither refused nor warned of.
@@ -225,7 +231,7 @@ class ModelCopier {
   Decision& decision_;
   const NetworkModel& like_;
   ModelLayout layout_;
-  CopiedValues values_{decision_, layout_};
+  CopiedValues values_{decision_, layout_, like_.keeps_vlans};
 };
 
 Outcome add_like(Decision& decision, CreateNetwork request) {

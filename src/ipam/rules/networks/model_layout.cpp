@@ -241,7 +241,7 @@ std::expected<const Network*, Error> find_model(Decision& decision, const Networ
                         found.size(), name, choice(found[0]), choice(found[1]))});
 }
 
-ModelLayout read_layout(Decision& decision, const Network& model) {
+ModelLayout read_layout(Decision& decision, const Network& model, bool has_all_subnets) {
   AddressPlan& plan = decision.plan;
   ModelLayout layout{.site = site_of_model(decision, model), .gateway = model.gateway()};
   const std::string tenant = nearest_label(plan, model, tenant_key);
@@ -249,9 +249,10 @@ ModelLayout read_layout(Decision& decision, const Network& model) {
     const Network& one = state.network;
     plan.note_steps(1);
     if (!layout.skipped.empty() && layout.skipped.back().contains(one.prefix)) return true;
-    if (one.id != model.id && (one.status() == NetworkStatus::deprecated ||
-                               names_other_label(one, site_key, layout.site) ||
-                               names_other_label(one, tenant_key, tenant))) {
+    if (!has_all_subnets && one.id != model.id &&
+        (one.status() == NetworkStatus::deprecated ||
+         names_other_label(one, site_key, layout.site) ||
+         names_other_label(one, tenant_key, tenant))) {
       layout.skipped.push_back(one.prefix);
       return true;
     }

@@ -34,7 +34,8 @@ std::expected<const Network*, Error> find_model(Decision& decision, const Networ
                                                 VrfId vrf);
 
 // Stops reading soon after `object_count` has exceeded operations_max.
-ModelLayout read_layout(Decision& decision, const Network& model);
+// With `has_all_subnets`, it skips none.
+ModelLayout read_layout(Decision& decision, const Network& model, bool has_all_subnets);
 
 // Returns the parts with the addresses that they have in `block`, or an error if one does not fit.
 // `is_pool` is the setting of the outermost copy.

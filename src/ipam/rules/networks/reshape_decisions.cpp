@@ -17,9 +17,11 @@
 #include "base/try.hpp"
 #include "ipam/rules/addresses/gateways.hpp"
 #include "ipam/rules/addresses/moved_observations.hpp"
+#include "ipam/rules/addresses/nat_rules.hpp"
 #include "ipam/rules/addresses/selection.hpp"
 #include "ipam/rules/addresses/vacating.hpp"
 #include "ipam/rules/decision.hpp"
+#include "ipam/rules/networks/former_networks.hpp"
 #include "ipam/rules/networks/holdings.hpp"
 #include "ipam/rules/networks/tenants.hpp"
 #include "ipam/rules/records/change_times.hpp"
@@ -345,6 +347,7 @@ void tell_vrf_change(Decision& decision, const Network& network, VrfId before) {
   plan.vrf(network.vrf)->tree.for_each_within(network.prefix, [&](const NetworkState& state) {
     if (state.network.id != network.id) within.push_back(state.network);
   });
+  warn_of_moved_nat(decision, network);
   const std::string vrfs = fmt::format("from VRF {} to VRF {}", plan.vrf(before)->vrf.name,
                                        plan.vrf(network.vrf)->vrf.name);
   for (Network& one : within) {
@@ -381,6 +384,9 @@ Outcome Decision::decide(const SplitNetwork& command) {
   if (auto checked = check_children(plan, *state, length); !checked) return checked.error();
   if (auto checked = check_split(*this, *state, length); !checked) return checked.error();
 
+  const std::optional<AddressRange> hosts = span_of_allocations(*state);
+  if (hosts && !block_of(hosts->first, length).contains(hosts->last))
+    warn_of_new_forecast(*this, whole.prefix);
   Holdings holdings;
   take_out(plan, *state, holdings);
   remove(whole);
@@ -389,6 +395,9 @@ Outcome Decision::decide(const SplitNetwork& command) {
   while (true) {
     Network piece = whole;
     piece.prefix = block;
+    piece.former = {};
+    if (hosts && block.contains(hosts->first) && block.contains(hosts->last))
+      continue_forecasts(*this, piece, {&whole, 1});
     NetworkExtras extras = whole.extras.value_or_default();
     if (extras.gateway && !block.contains(*extras.gateway)) extras.gateway.reset();
     piece.extras.set(std::move(extras));
@@ -455,6 +464,8 @@ Outcome Decision::decide(const MergeNetworks& command) {
   network->quarantine_seconds = rules.quarantine_periods_follow_hosts
                                     ? holdings.quarantine_seconds
                                     : quarantine_period_for(*this, holdings, *network, false);
+  network->former = {};
+  continue_forecasts(*this, *network, parts);
   const Network& whole = create(*std::move(network));
   put_in(*this, std::move(holdings), [&](const Address&) { return &whole; });
   audit("network_merged", to_string(whole.id),

@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include "ipam/rules/addresses/nat_rules.hpp"
 #include "ipam/rules/decision.hpp"
 #include "ipam/rules/records/record_rules.hpp"
 
@@ -55,6 +56,9 @@ Outcome Decision::decide(const UpdateVrf& command) {
   if (auto checked = apply_update(vrf, command); !checked) return checked.error();
   const VrfId id = vrf.id;
   if (vrf == state->vrf) return view_of(plan, id);
+  if (vrf.name != state->vrf.name)
+    if (auto checked = rename_nat_vrfs(*this, {{state->vrf.name, vrf.name}}); !checked)
+      return checked.error();
   note_change(vrf, state->vrf, counters.now, version);
   vrf.revision = revision;
   changes.push_back(VrfPut{vrf});

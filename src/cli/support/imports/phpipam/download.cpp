@@ -179,6 +179,11 @@ Downloaded download(ImportSource& source, transfer::Findings& findings) {
     source.note_progress(list->size());
     lists.*objects = *std::move(list);
   }
+  // The list is missing if phpIPAM's NAT module is off.
+  if (List rules = api.list("/tools/nat/"))
+    lists.nat_rules = *std::move(rules);
+  else
+    findings.warn(0, "no NAT rules are imported: " + rules.error());
   // The other fields of a device include SNMP passwords.
   for (boost::json::value& device : lists.devices) {
     device = boost::json::object{{"id", number_in(device, "id")},

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/text.hpp"
+#include "cli/support/imports/phpipam/nat_rules.hpp"
 #include "cli/support/imports/phpipam/record.hpp"
 #include "transfer/rows/row_values.hpp"
 #include "transfer/rows/source_texts.hpp"
@@ -150,6 +151,8 @@ class Conversion {
         if (auto row = read_address(address, folder))
           place(*std::move(row), vrfs_.path_of(number_in(*folder, "vrfId")));
     }
+    convert_nat_rules(lists_.nat_rules, nat_hosts_, findings_);
+    for (auto& [id, row] : nat_hosts_) add(std::move(row));
     reserve_used_space();
     return Download{{sections_.count_used("sections"),
                      folders_.count_used("folders"),
@@ -168,7 +171,7 @@ class Conversion {
  private:
   void add(Row row) {
     findings_.set_source(row.source);
-    findings_.add(row.position, std::move(row.object));
+    findings_.add(row.position, std::move(row.object), {}, std::move(row.hints));
   }
 
   // Reads the objects that arrive only as a name in the metadata of others.
@@ -404,7 +407,11 @@ class Conversion {
                                                "network {}", ipam::to_string(prefix)));
       findings_.add(row.position, NetworkRow{.vrf = vrf, .prefix = prefix, .is_implied = true});
     }
-    add(std::move(row));
+    // Such a row waits until the VRFs of all addresses are known.
+    if (const std::uint64_t id = row.position; nat_addresses_.contains(id))
+      nat_hosts_.emplace(id, std::move(row));
+    else
+      add(std::move(row));
   }
 
   // phpIPAM counts a subnet as used in its parent, whatever their VRFs are.
@@ -429,6 +436,8 @@ class Conversion {
   };
 
   const Lists& lists_;
+  std::set<std::uint64_t> nat_addresses_ = addresses_in_rules(lists_.nat_rules);
+  std::map<std::uint64_t, Row> nat_hosts_;
   transfer::Findings& findings_;
   const ById subnets_;
   std::set<std::uint64_t> parents_;  // the subnets and folders that contain subnets

@@ -14,7 +14,7 @@ namespace cli::phpipam {
 
 struct Lists {
   boost::json::array subnets, folders, sections, vrfs, domains, vlans;
-  boost::json::array locations, customers, nameservers, devices, tags;
+  boost::json::array locations, customers, nameservers, devices, tags, nat_rules;
 };
 
 using List = std::expected<boost::json::array, std::string>;
