@@ -33,7 +33,10 @@ if get_option('unity') != 'off' and not meson.is_subproject() and fmt_version > 
   endif
   foreach name, header : ways
     optimization = name.startswith('quick') ? [quick_arguments, '-Wno-cpp'] : usual_arguments
+    # ccache must compare the sources and not their preprocessed text. After an edit of a comment,
+    # g++ would not recognize a header in the cached result, and would include it twice.
     compiled = custom_target(name + ' header', output: name + '.hpp.gch', depfile: name + '.d',
+      env: {'CCACHE_DEPEND': '1'},
       input: configure_file(input: 'header.in', output: name + '.hpp',
         configuration: {'HEADER': header}),
       command: [cpp.cmd_array(), options, optimization, '-MD', '-MF', '@DEPFILE@',
