@@ -29,7 +29,6 @@ constexpr OverviewRow overview_groups[] = {
     {"allocation", "Show and edit the record of an allocated address"},
     {"reservation", "Exclude address ranges from automatic allocation"},
     {"vlan", "Manage VLANs"},
-    {"nat", "List NAT mappings"},
     {"vrf", "Manage VRFs, which are separate address spaces"},
     {"site", "Manage sites"},
     {"label", "Manage tenants, roles, VLAN groups and tags"},
@@ -40,7 +39,7 @@ constexpr OverviewRow overview_groups[] = {
     {"cluster", "Set up, inspect and repair a cluster"}};
 
 constexpr OverviewRow overview_topics[] = {
-    {"Reports:", "stats, totals, map, export, audit, watch"},
+    {"Reports:", "stats, totals, map, nat list, export, audit, watch"},
     {"Discovery:", "scan, adopt"},
     {"Automation:", "dns sync, dhcp sync, notify, cni gc, transaction apply"},
     {"Operations:", "login, logout, backup, restore, config set, config unset"},

@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "api/import/known_subnets.hpp"
-#include "ipam/model/addresses/nat.hpp"
 #include "transfer/rows/columns.hpp"
+#include "transfer/rows/nat_rows.hpp"
 
 namespace api {
 namespace {
@@ -30,13 +30,6 @@ transfer::ReadError unmapped_column_error(const transfer::Row& row,
           .reason = std::string(transfer::unmapped_column_reason),
           .column = cell.heading,
           .concern = transfer::ColumnConcern::addresses};
-}
-
-// A NAT entry keeps its address from automatic allocation.
-bool is_outside_address(const transfer::Row& row, const ipam::Address& address) {
-  const auto* const host = std::get_if<transfer::AllocationRow>(&row.object);
-  return host != nullptr && std::ranges::contains(ipam::nat_of(host->metadata).entries, address,
-                                                  &ipam::NatEntry::outside);
 }
 
 }  // namespace
@@ -67,8 +60,7 @@ std::vector<transfer::ReadError> find_unmapped_columns(ImportPlan& plan,
     if (network == nullptr && !place) continue;
     for (const ipam::ColumnAddress& cell : row.hints.column_addresses)
       if (errors.size() < transfer::Findings::errors_max &&
-          !is_outside_address(row, cell.address) &&
-
+          !transfer::is_outside_address(row.object, cell.address) &&
           is_free(place ? place->vrf : network->vrf, cell.address) &&
           headings.insert(transfer::folded_heading(cell.heading)).second)
         errors.push_back(unmapped_column_error(row, cell));

@@ -71,6 +71,11 @@ class CorrectionSearch {
       : plan_(plan) {
     if (std::ranges::any_of(plan.rows, [](const auto& row) { return row.hints.is_in_batch; }))
       return;
+    for (const transfer::Row& row : plan.rows)
+      if (const auto* const network = std::get_if<transfer::NetworkRow>(&row.object))
+        if (const ipam::Vrf* const vrf = state.vrf(import_vrf_of(network->vrf));
+            vrf != nullptr && state.network(network->prefix, vrf->id) == nullptr)
+          new_subnets_[{vrf->id, network->prefix.length}].insert(network->prefix.base);
     for (std::size_t index = 0; index < plan.rows.size(); ++index) {
       const auto* const row = std::get_if<transfer::AllocationRow>(&plan.rows[index].object);
       const ipam::Vrf* const vrf = row != nullptr ? state.vrf(import_vrf_of(row->vrf)) : nullptr;
@@ -78,11 +83,13 @@ class CorrectionSearch {
       for (const std::string& name : folded_names(row->hostname, row->name))
         ++names_[{vrf->id, row->first.family, name}].rows;
       const ipam::Network* const network = state.network_of(row->first, vrf->id);
-      if (network == nullptr) continue;
+      if (network == nullptr || is_in_new_subnet(row->first, *network)) continue;
       networks_.try_emplace(network->id, *network);
       free_rows_.emplace(std::pair(network->id, row->first), index);
     }
-    if (names_.empty()) networks_.clear();
+    if (!names_.empty()) return;
+    networks_.clear();
+    free_rows_.clear();
   }
 
   // The file lists a host in each of these.
@@ -126,6 +133,18 @@ class CorrectionSearch {
   };
   using Name = std::tuple<ipam::VrfId, ipam::Family, std::string>;
 
+  // Such a row lists no host of the network that now contains its address.
+  bool is_in_new_subnet(const ipam::Address& address, const ipam::Network& around) const {
+    for (auto one = new_subnets_.upper_bound({around.vrf, around.prefix.length});
+         one != new_subnets_.end() &&
+         one->first <= std::pair(around.vrf, ipam::bits_of(address.family));
+         ++one)
+      if (one->second.contains(
+              {address.family, address.value & ipam::Prefix{address, one->first.second}.mask()}))
+        return true;
+    return false;
+  }
+
   // The hostname identifies a row that has one, because many hosts may share a display name.
   const ipam::Allocation* host_of(const transfer::Row& whole, const ipam::Network& target) const {
     const auto& row = std::get<transfer::AllocationRow>(whole.object);
@@ -138,6 +157,8 @@ class CorrectionSearch {
   }
 
   const ImportPlan& plan_;
+  // The first addresses of the networks that the file adds, by VRF and prefix length.
+  std::map<std::pair<ipam::VrfId, int>, std::set<ipam::Address>> new_subnets_;
   std::map<Name, Namesakes> names_;
   std::map<ipam::NetworkId, ipam::Network> networks_;
   std::multimap<std::pair<ipam::NetworkId, ipam::Address>, std::size_t> free_rows_;
@@ -169,8 +190,8 @@ void report_corrections(ImportedFile& file, const Corrections& corrections) {
     file.doubled_hosts[index] = {
         .position = whole.position,
         .text = fmt::format(
-            "the {0} of {1} is already used by {2}: if that host has moved, "
-            "release {2}, or import with --move-hosts instead",
+            "the {} of {} is already used by {}: if both are the same host, release "
+            "the address that it has left, or import with --move-hosts instead",
             row.hostname.empty() ? fmt::format("name {:?}", row.name) : "hostname " + row.hostname,
             ipam::to_string(row.first), from),
         .source = whole.source,

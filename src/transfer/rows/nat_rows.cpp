@@ -1,5 +1,6 @@
 #include "transfer/rows/nat_rows.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "ipam/model/plan_limits.hpp"
@@ -26,6 +27,12 @@ bool add_nat_entry(Row& inside, std::string_view key, const ipam::NatEntry& entr
   host.metadata = std::move(metadata);
   if (is_first) inside.hints.derived.push_back(cell);
   return true;
+}
+
+bool is_outside_address(const Object& row, const ipam::Address& address) {
+  const auto* const host = std::get_if<AllocationRow>(&row);
+  return host != nullptr && std::ranges::contains(ipam::nat_of(host->metadata).entries, address,
+                                                  &ipam::NatEntry::outside);
 }
 
 }  // namespace transfer

@@ -16,4 +16,7 @@ namespace transfer {
 bool add_nat_entry(Row& inside, std::string_view key, const ipam::NatEntry& entry,
                    const std::string& outside_vrf);
 
+// Returns whether a NAT entry of the row keeps the address from automatic allocation.
+bool is_outside_address(const Object& row, const ipam::Address& address);
+
 }  // namespace transfer

@@ -9,6 +9,7 @@
 
 #include "base/assert.hpp"
 #include "base/text.hpp"
+#include "ipam/model/addresses/nat.hpp"
 
 namespace transfer {
 namespace {
@@ -250,6 +251,9 @@ void SkippedAddresses::add_row(const Object& object) {
     if (network->gateway) take(network->vrf, {*network->gateway, *network->gateway});
   }
   if (const auto* const host = std::get_if<AllocationRow>(&object); is_range(host)) {
+    if (ipam::has_nat(host->metadata))
+      for (const ipam::NatEntry& entry : ipam::nat_of(host->metadata).entries)
+        take(host->vrf, {entry.outside, entry.outside});
     Rows& rows = take(host->vrf, {host->first, host->last});
     if (host->has_network && rows.last_host_network != host->network) {
       rows.last_host_network = host->network;

@@ -6,6 +6,7 @@
 #include <array>
 
 #include "transfer/rows/columns.hpp"
+#include "transfer/rows/nat_rows.hpp"
 #include "transfer/rows/secret_headings.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/tables/table_words.hpp"
@@ -110,7 +111,8 @@ void StrayAddresses::check(const Field& cell, const Object& object, std::uint64_
   const bool may_warn = cell.name != shown_field && !std::holds_alternative<NetworkRow>(object);
   const std::string place = fmt::format("the column {:?}", cell.label);
   for (const Mention& mention : mentions_in(cell.value)) {
-    if (mention.is_mask()) continue;
+    const auto address = ipam::parse_address(mention.first);
+    if (mention.is_mask() || (address && is_outside_address(object, *address))) continue;
     const auto span = network ? span_in(*network, mention) : std::nullopt;
     const bool is_prefix = !mention.mask.empty() && read_network(mention.first, mention.mask);
     if (span && !is_prefix && describes_bounds(*span, *network, cell.label)) continue;
@@ -128,7 +130,6 @@ void StrayAddresses::check(const Field& cell, const Object& object, std::uint64_
     const bool is_subnet = cell.name != shown_field && !span &&
                            names_other_subnet(mention, cell.label, object);
     if (!is_subnet && (!may_warn || is_prefix)) continue;
-    const auto address = ipam::parse_address(mention.first);
     const auto* const host = std::get_if<AllocationRow>(&object);
     if (host != nullptr && address == host->first && mention.last.empty()) continue;
     if (address && mentions_service(cell.label) && is_outside_site(*address, object)) continue;

@@ -20,7 +20,6 @@ def with_two_networks(env):
 
 def import_csv(client, text, query, expect=200):
     response = client.request('POST', '/import?format=csv&' + query, text.encode(),
-
                               {'Content-Type': 'text/csv'})
     check_equal(response.status, expect, response.body.decode())
     return response.json()

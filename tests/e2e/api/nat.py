@@ -37,7 +37,9 @@ def no_outside_port_is_taken_twice(env):
     for taken in ('203.0.113.1:443', 'tcp/203.0.113.1:400-500', 'udp/203.0.113.1:5010',
                   'udp/203.0.113.1:4000-5000', '203.0.113.1:80 tcp/203.0.113.1:80'):
         check_equal(publish(client, 'db', taken, 409).json()['reason'], 'NAT_PORT_IN_USE', taken)
-    publish(client, 'db', 'udp/203.0.113.1:443 tcp/203.0.113.1:5000 [2001:db8::1]:443')
+    publish(client, 'db', 'udp/203.0.113.1:443 tcp/203.0.113.1:5000 [2001:db8::1]:443 '
+                          '[2001:db8::1]:444')
+    check_equal(all_pages(client, '/nat?limit=1'), client.get('/nat').json(), 'the pages')
     removed = revision_of(set_nat(client, 'alloc-1', None))
     set_nat(client, 'alloc-2', 'tcp/203.0.113.1:443')
     check_has(undo(client, removed, 409).body.decode(),

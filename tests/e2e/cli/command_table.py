@@ -14,6 +14,7 @@ READS = {
     'vlan list': ('', '120'),
     'vlan show': ('120', '10.77.1.0/24'),
     'vlan free': ('', '120'),
+    'nat list': ('', '203.0.113.7'),
     'label list': ('', 'Lyon'),
     'label show': ('site Lyon', 'Lyon'),
     'field list': ('', 'warranty'),
@@ -67,7 +68,8 @@ def line_of(command):
 def fill(env, *target):
     for line in ('network add 10.77.0.0/16',
                  'network add 10.77.1.0/24 --metadata site=Lyon,vlan=120',
-                 'allocate -c 10.77.1.0/24 -H mail', 'reservation add 10.77.1.0/24 10.77.1.200',
+                 'allocate -c 10.77.1.0/24 -H mail --metadata nat=203.0.113.7',
+                 'reservation add 10.77.1.0/24 10.77.1.200',
                  'token create robot --role viewer', 'grant add operators --role editor',
                  'field add warranty --for allocation --type date'):
         env.ipam(*line.split(), *target)

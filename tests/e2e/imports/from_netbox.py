@@ -25,7 +25,7 @@ def expected_values(path, record):
     """Returns the fields that identify the record's row, and all values that the row must have."""
     computed = ('id', 'url', 'display', 'display_url', 'family', 'children', '_depth', 'size',
                 'utilization', 'total_vlan_ids', 'tagged_items', 'scope_id', 'assigned_object_id',
-                'assigned_object_type', 'custom_fields', 'created', 'last_updated')
+                'assigned_object_type', 'custom_fields', 'created', 'last_updated', 'nat_inside')
     defaults = {'status': 'active', 'weight': '1000', 'color': '9e9e9e', 'vid_ranges': '1;4094'}
     values = {key: plain(value) for key, value in record.items()
               if value and key not in computed and not key.endswith('_count')
@@ -68,6 +68,9 @@ def check_every_field(netbox, rows):
             row = only_row(rows, **identity)
             held = {**row, **row.get('metadata', {})}
             check_equal({key: plain(held.get(key)) for key in values}, values, record['url'])
+            if inside := record.get('nat_inside'):
+                host = only_row(rows, ip=inside['address'].split('/')[0])
+                check_equal(host['metadata']['nat.netbox'], row['ip'], 'the NAT entry')
 
 
 @test()

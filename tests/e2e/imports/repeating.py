@@ -94,9 +94,11 @@ def a_doubled_host_is_recognized_by_its_name_or_mac_address(env):
              f'10.0.1.6,Reception PC,{MAC}\n10.0.0.5,Reception PC,': None}
     for rows, words in cases.items():
         # The second table has a warning of its own.
-        text = f'ip,name,mac\n{rows}\n\nip,hostname,Password\n10.0.0.99,x,secret\n'
+        text = f'ip,name,mac\n{rows}\n\nip,hostname,Password\n10.0.1.99,x,secret\n'
         first = json.loads(plan.load(text, *UPDATE, '--create-subnets', '24', '--dry-run',
                                      '--output', 'json').split('\n')[0])['warnings'][0]
+        can_move = first.get('earlier_host', {}).pop('can_move', False)
+        check_equal(can_move, rows == '10.0.0.6,reception pc,', f'can_move of {rows}')
         check_equal(first.get('earlier_host'), words and {'ip': '10.0.0.5', 'vrf': 'default'}, rows)
         check(first['detail'].startswith(words or ''), first['detail'])
         # The row may be the outdated one, so the advice must not choose an address.

@@ -54,9 +54,9 @@ def an_imported_workbook_takes_back_no_later_write(env):
     env.ipam('move', '10.7.0.3', '--to', '10.7.0.9', '--yes')
     expected = env.ipam('export').stdout
     report = env.ipam('import', 'plan.xlsx', '--on-conflict', 'update').stdout
-    check('0 created, 0 updated, 2 unchanged, 2 skipped' in report, report)
+    check('0 created, 0 updated, 3 unchanged, 1 skipped' in report, report)
     check('10.7.0.1' not in report, report)
-    check(report.count('warning:') == 2, report)
+    check(report.count('warning:') == 1, report)  # The row of the moved host follows it.
     check_equal(env.ipam('export').stdout, expected, 'the address plan')
 
 

@@ -43,10 +43,9 @@ CHANGED_BY_THE_MOVE = {
     'ipam/ip-addresses/19': 'vrf', 'ipam/ip-addresses/20': 'vrf',
     # Fields that hold JSON or an object become text.
     'ipam/prefixes/2': 'custom_fields',
-    # ipam has no interfaces, NAT, locations, regions, site groups or tenant groups.
+    # ipam has no interfaces, locations, regions, site groups or tenant groups.
     **{f'ipam/ip-addresses/{number}': 'assigned_object_id custom_fields'
        for number in (1, 8, 9, 12, 13, 22)},
-    'ipam/ip-addresses/16': 'custom_fields nat_inside',
     'ipam/prefixes/3': 'custom_fields scope_type',
     'ipam/prefixes/11': 'custom_fields scope_id scope_type',
     'ipam/vlan-groups/2': 'scope_id scope_type',

@@ -115,10 +115,11 @@ class Trials {
         if (!has_hosts) report.passes(driver, 1, [&] { driver.perform(*release); });
         starts_.push_back(driver.checkpoint());
       }
-    // A dual-stack allocation needs a VLAN with both families.
+    // A dual-stack allocation needs a VLAN with both families, and a filter needs a container.
     driver_.rewind(starts_.front());
     for (const char* const text :
          {R"(PATCH networks/@net(2) {"metadata":{"vlan":"7"}})",
+          R"(POST networks {"cidr":"~128/25","status":"container"})",
           R"(POST networks {"cidr":"2001:db8::/123","metadata":{"vlan":"7"}})"})
       REQUIRE(driver_.perform({text}));
     starts_.push_back(driver_.checkpoint());

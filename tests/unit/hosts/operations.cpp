@@ -137,7 +137,7 @@ void add_networks(List& list) {
   const std::string copy = R"-("like":"@net(2)","keep_vlans":true})-";
   list.add(R"(POST networks {"cidr":"~64/27",)" + copy);
   list.add("POST networks/@net(40)/subnets {" + copy);
-  list.add(R"(POST networks/subnets {"where":{"within":"~0/26","tag":"red"},)" + copy);
+  list.add(R"(POST networks/subnets {"where":{"within":"~128/25"},)" + copy);
   list.add(R"(POST networks {"cidr":"~0/25","quarantine_seconds":60})");
   list.forms("network.carve", "POST networks/{}/subnets", "@net(2)",
              R"("prefix_length":31,"description":"link")");

@@ -168,7 +168,7 @@ TEST_CASE("the pairs find the faults of command version 4") {
   check_pairs_find(
       4,
       {"gateway freed", "quarantine period shortened", "observation forgotten", "lease shortened"},
-      {2, 9, 218});
+      {1, 15, 475});
 }
 
 // Command version 12 vacates nothing, so it stands for a server without that function.

@@ -14,6 +14,7 @@
 #include "api/query/past_plan.hpp"
 #include "api/routes/addresses/nat_list.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
+#include "ipam/model/catalog/vlan.hpp"
 #include "ipam/rules/addresses/twins.hpp"
 
 namespace api {
@@ -78,6 +79,14 @@ Known look_at_plan(const ipam::StateMachine& state, const ipam::Address& address
   return known;
 }
 
+std::vector<ipam::Allocation> twins_shown_with(const ipam::Allocation& host,
+                                               const ipam::StateMachine& state) {
+  std::vector<ipam::Allocation> twins = state.twins().whole_host(host).allocations;
+  std::erase(twins, host);
+  twins.resize(std::min(twins.size(), ipam::twin_networks_max));
+  return twins;
+}
+
 // Also returns the current allocation, reservation, quarantine and observation.
 Known look_at(const ipam::StateMachine& state, const ipam::Address& address,
               const ipam::VrfReference& reference, const Caller& caller) {
@@ -93,9 +102,8 @@ Known look_at(const ipam::StateMachine& state, const ipam::Address& address,
     known.finding = find_at(state, *known.network, address, std::move(seen));
   if ((known.allocation = state.allocation_of(address, vrf))) {
     known.status = "allocated";
-    known.twins = state.twins().whole_host(*known.allocation).allocations;
-    std::erase(known.twins, *known.allocation);
-    known.twins.resize(std::min(known.twins.size(), ipam::twin_networks_max));
+    if (ipam::find_value(ipam::metadata_of(*known.network), ipam::vlan_key) != nullptr)
+      known.twins = twins_shown_with(*known.allocation, state);
   } else if (const ipam::Quarantine* quarantine = state.quarantine_of(address, vrf)) {
     known.status = "quarantined";
     known.quarantine_ends_at = quarantine->ends_at;

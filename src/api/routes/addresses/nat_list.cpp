@@ -87,12 +87,20 @@ struct NatPosition {
   std::optional<ipam::NatEntry> entry = ipam::NatEntry{{ipam::Family::ipv4, 0}};
   ipam::AllocationId host = {};
 
+  // A cursor goes into URLs as it is, so it has other characters for the slash and the brackets.
+  static std::string swapped(std::string text) {
+    constexpr std::string_view pairs = "/_[x]y";
+    for (char& one : text)
+      if (const std::size_t at = pairs.find(one); at != std::string_view::npos)
+        one = pairs[at ^ 1U];
+    return text;
+  }
   std::string text() const {
-    return fmt::format("{} {}", host.value(), entry ? ipam::to_string(*entry) : "");
+    return fmt::format("{}-{}", host.value(), entry ? swapped(ipam::to_string(*entry)) : "");
   }
   static std::optional<NatPosition> parse(std::string_view text) {
-    const auto host = base::parse_integer<std::uint64_t>(base::take_until(text, ' '));
-    const auto entries = ipam::parse_nat(text);
+    const auto host = base::parse_integer<std::uint64_t>(base::take_until(text, '-'));
+    const auto entries = ipam::parse_nat(swapped(std::string(text)));
     if (!host || !entries || entries->size() > 1) return std::nullopt;
     return NatPosition{entries->empty() ? std::nullopt : std::optional(entries->front()),
                        ipam::AllocationId(*host)};

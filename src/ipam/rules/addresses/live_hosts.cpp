@@ -60,6 +60,7 @@ const AddressSet& ReleasedRanges::remainder(AddressPlan& plan, const NetworkStat
   auto range = ranges_.upper_bound({network.vrf, network.prefix.base});
   if (end_of_range(network.vrf, network.prefix.base)) --range;
   const auto end = ranges_.upper_bound({network.vrf, network.prefix.last()});
+  // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): `all` is a set of the address plan.
   if (range == end) return all;
   AddressSet& rest = remainders_.emplace(network.id, all).first->second;
   plan.note_steps(rest.run_count() / copied_runs_per_step);
