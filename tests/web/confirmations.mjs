@@ -66,6 +66,14 @@ const inPlanner = (step) => async (page) => {
   await press(page, step);
   await press(page, 'Apply …');
 };
+const withTwin = (open) => async (page, {name, networkId}) => {
+  const metadata = {vlan: '4000'};
+  await api(`networks/${networkId}`, {metadata}, 'PATCH');
+  const {id} = await api('networks', {vrf: name, cidr: '2001:db8::/64', metadata});
+  await api('allocations', {network_id: id, hostname: 'web', mac: '02:00:00:00:00:05'});
+  await page.reload();
+  await open(page);
+};
 const mine = {Description: 'mine'};
 
 /**
@@ -91,6 +99,10 @@ const changes = [
     button(panel, 'Edit'), 'Save', mine],
   ['addresses/address-forms.js release', 'Release', 'host', 'host', inMenu(panel, 'Release'),
     'Release'],
+  ['addresses/twins.js editWholeHost', 'Edit a dual-stack host', 'host', 'host',
+    withTwin(button(panel, 'Edit')), 'Save', mine],
+  ['addresses/twins.js releaseWholeHost', 'Release a dual-stack host', 'host', 'host',
+    withTwin(inMenu(panel, 'Release')), 'Release'],
   ['addresses/address-forms.js renew', 'Renew', 'host', 'host', inMenu(panel, 'Renew'), 'Renew'],
   ['addresses/observations.js acceptMac', 'Use this MAC', 'host', 'host', async (page, {name}) => {
     await api('observations',

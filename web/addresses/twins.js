@@ -1,6 +1,7 @@
 // The checkboxes with which the forms treat both addresses of a dual-stack host as one.
 import {Refusal, read, screenOf} from '../core/api.js';
 
+const {changeNotice, editText} = await screenOf('forms/changed');
 const {ask, reviewedWrite, triedPreview} = await screenOf('forms/dialogs');
 const {readOptional} = await screenOf('forms/fields');
 
@@ -90,10 +91,12 @@ export async function releaseWholeHost(host, twins, text) {
         await reviewedWrite(...requestOf(values), once);
       } catch (error) {
         if (!(error instanceof Refusal) || error.status !== 412) throw error;
+        const shown = halves;
         halves = await Promise.all(
-          halves.map(async ({id}) => (await read(`allocations/${id}`)).data));
-        throw new Refusal(409, error.reason, 'Nothing was released, because somebody has just ' +
-          `changed this host, whose name is ${halves[0].hostname}. Check it and try again.`);
+          shown.map(async ({id}) => (await read(`allocations/${id}`)).data));
+        once.redraw();
+        throw changeNotice(shown.flatMap(
+          (one, i) => (one.revision === halves[i].revision ? [] : editText(one, halves[i]))));
       }
       return {ips: chosen(values).map(({ip}) => ip)};
     }, {text, preview: await triedPreview(requestOf), isDanger: true,
