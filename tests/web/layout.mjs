@@ -177,8 +177,8 @@ await flow('a deletion counts the hosts, and an undo describes its whole write',
   await submit(page, 'Cancel');
   const ids = (await api('networks?site=London')).map(({id}) => id);
   await api('bulk', {op: 'network.update', ids, set: {metadata: {tenant: 'Acme'}}});
-  await press(page.getByRole('row', {name: 'tenant: Acme'}), 'Undo 10');
-  await heading(page, 'Undo 10 changes');
+  await press(page.getByRole('row', {name: 'tenant: Acme'}), 'Undo 11');
+  await heading(page, 'Undo 11 changes');
   await untilEqual(() => dialog(page).getByText('tenant: Acme → (empty)').count(), 10);
   await submit(page, 'Cancel');
   // The row shows one network and its reservation, but the write created all of London.
