@@ -51,7 +51,9 @@ await flow('every table can be exported, edited and imported again', async (page
       .filter((name) => name.endsWith('.js'));
   checkEqual([...new Set(tables.map(([module]) => module))].sort(), modules
       .filter((name) => readFileSync(`${servers.sources}/${name}`).includes('new Table(')).sort());
-  const stored = async (path) => ({...await api(path), revision: 0, updated_at: 0});
+  // An allocation has no updated_at before its first edit, and the order of the keys must agree.
+  const stored = async (path) =>
+    Object.assign({updated_at: 0}, await api(path), {revision: 0, updated_at: 0});
   for (const [, name, screen, path] of tables) {
     const before = await stored(path);
     const table = await open(page, name, screen, 'trip');
