@@ -65,7 +65,7 @@ await flow('a host keeps its history in another VRF, and no change shows an ID',
   await page.goto(`${url}/${at(`history/${moved.cidr}?sel=10.89.4.1`).hash}`);
   await changes(page).getByText(`VRF: default → ${vrf}`).waitFor();
   await sheet(page).getByText('allocated it').waitFor();
-  await sheet(page).getByRole('link', {name: 'Show all changes'}).click();
+  await sheet(page).getByRole('link', {name: 'Show the changes of'}).click();
   await heading(page, 'Activity');
   await changes(page).getByText('for migrant').waitFor();
   checkEqual(await page.getByLabel('About').inputValue(), '10.89.4.1');
