@@ -15,9 +15,9 @@ const addressesOf = async (hostname) =>
 
 await api('vrfs', {name: vrf});
 const lan = await create('10.71.0.0/24');
-const printer = await allocate(lan, '10.71.0.9', 'printer');
-await api(`allocations/${printer.id}`, {description: 'Hall'}, 'PATCH');
-await api(`allocations/${printer.id}/release`, {});
+const former = await allocate(lan, '10.71.0.9', 'embosser');
+await api(`allocations/${former.id}`, {description: 'Hall'}, 'PATCH');
+await api(`allocations/${former.id}/release`, {});
 const web = await allocate(lan, '10.71.0.5', 'web');
 await api(`allocations/${web.id}`, {owner: 'ann'}, 'PATCH');
 
@@ -25,15 +25,15 @@ await flow('a host moves onto the former address of another host', async (page) 
   await press(sheet(page), 'Move');
   await submit(page, 'Move', {'New address': '.9'});
   await heading(page, '10.71.0.9');
-  for (const text of ['moved it from 10.71.0.5 to 10.71.0.9', 'released printer',
-    /changed the description of printer/i, /changed the owner(?! of)/i])
+  for (const text of ['moved it from 10.71.0.5 to 10.71.0.9', 'released embosser',
+    /changed the description of embosser/i, /changed the owner(?! of)/i])
     await sheet(page).getByText(text).waitFor();
   const main = page.getByRole('main');
   const entry = (name) => main.getByRole('row', {name});
   await sheet(page).getByRole('link', {name: 'Show the changes of web'}).click();
   await entry(/Moved web/).waitFor();
   await entry(/owner/i).first().waitFor();
-  checkEqual(await entry(/printer|Hall/).count(), 0);
+  checkEqual(await entry(/embosser|Hall/).count(), 0);
   await page.goBack();
   await sheet(page).getByRole('link', {name: 'Show all changes'}).click();
   await entry(/Hall/).first().waitFor();
@@ -43,7 +43,7 @@ await flow('a host moves onto the former address of another host', async (page) 
   await entry(/Moved web back|Released .*10\.71\.0\.9.*web/).waitFor();
   await page.evaluate((hash) => (location.hash = hash), `#/vrf/${vrf}/activity`);
   await entry('Moved web back from 10.71.0.9 to 10.71.0.5').waitFor();
-  await page.getByRole('combobox', {name: 'Search'}).fill('prin');
+  await page.getByRole('combobox', {name: 'Search'}).fill('emboss');
   await page.getByRole('option', {name: /10\.71\.0\.9/}).waitFor();
 }, at(lan.cidr, web.ip));
 
