@@ -15,7 +15,8 @@ import shlex
 from cli.command_table import READS
 from harness import Environment, Skip, check, check_equal, test
 from harness.clusters import Cluster
-from harness.demo import COPYING, READING, WRITING, masked, report_services, start_fixed_demo
+from harness.demo import (COPYING, NEW_READING, READING, WRITING, masked, report_services,
+                          start_fixed_demo)
 from harness.terminal import terminal_output
 
 FOLDER = pathlib.Path(__file__).with_name('transcripts')
@@ -59,7 +60,7 @@ def check_views(env: Environment, width: int) -> None:
     if pwd.getpwuid(os.geteuid()).pw_name != 'root':
         raise Skip("the demo's history names the user who starts it, and the files expect root")
     url = start_fixed_demo(env)
-    reading = transcript_of(env, READING, width)
+    reading = transcript_of(env, READING + NEW_READING, width)
     report_services(url)
     writing = transcript_of(env, WRITING + COPYING, width)
     node = Cluster(env, size=1).form().start().leader()

@@ -72,6 +72,9 @@ dhcp status
 !network show 192.0.2.0/24
 """.strip().split('\n')
 
+# The previous release lacks these commands or their data, so only the transcripts show them.
+NEW_READING = ['nat list']
+
 WRITING = """
 network add 10.40.0.0/16 -d "Leeds campus" --site Leeds --status container
 network add 10.40.1.0/24 -d Printers --gateway first
