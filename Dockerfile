@@ -28,12 +28,17 @@ RUN case "$IPAM_BUILD" in \
     && strip -o build/ipam build/src/server/ipam \
     && scripts/third-party-notices.sh >build/third-party-notices.txt
 
+# The package of the IEEE's lists would add Perl and a downloader to the image.
+FROM debian:bookworm-slim AS vendors
+RUN apt-get update && apt-get install -y --no-install-recommends ieee-data
+
 FROM debian:bookworm-slim
 # Sign-in checks the certificate of the OpenID provider against the system's certificates.
 RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates \
     && rm -rf /var/lib/apt/lists/*
 RUN useradd --system --uid 10001 --home-dir /data --shell /usr/sbin/nologin ipam \
     && mkdir /data && chown ipam:ipam /data
+COPY --from=vendors /usr/share/ieee-data/*.csv /var/lib/ieee-data/
 COPY --from=build /src/build/ipam /usr/bin/ipam
 COPY --from=build /src/build/third-party-notices.txt /usr/share/doc/ipam/
 COPY examples/cluster/docker-entrypoint.sh examples/cluster/docker-healthcheck.sh /usr/lib/ipam/

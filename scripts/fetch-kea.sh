@@ -15,7 +15,7 @@ case $#:${1:-} in
     ;;
 esac
 target=$(realpath -m "$2")
-if [ -x "$target/usr/sbin/kea-dhcp4" ]; then
+if [ -x "$target/usr/sbin/kea-dhcp6" ]; then
   exit 0
 fi
 
@@ -44,8 +44,9 @@ private_apt() {
 }
 
 private_apt update
-private_apt install --download-only --no-install-recommends -t "$release" kea-dhcp4-server
+private_apt install --download-only --no-install-recommends -t "$release" kea-dhcp{4,6}-server
 for package in "$work"/cache/archives/*.deb; do
   dpkg-deb -x "$package" "$work/root"
 done
+rm -rf "$target"
 mv -T "$work/root" "$target"

@@ -115,7 +115,7 @@ Maintainer: $maintainer
 Installed-Size: $(du -sk --exclude=DEBIAN "$tree" | cut -f1)
 Depends: $depends
 Static-Built-Using: $built_using
-Recommends: ca-certificates, snmp
+Recommends: ca-certificates, ieee-data, snmp
 Suggests: libgssapi-krb5-2, nginx | haproxy, prometheus
 Section: net
 Priority: optional
@@ -150,7 +150,7 @@ set -e
 if [ "$1" = remove ] && [ -d /run/systemd/system ]; then
   deb-systemd-invoke stop ipam.service 'ipam-cluster@*.service' \
     ipam-dns-sync.service ipam-dhcp-sync.service ipam-scan.timer ipam-scan.service \
-    'ipam-scan@*.timer' 'ipam-scan@*.service' \
+    'ipam-dhcp-sync@*.service' 'ipam-scan@*.timer' 'ipam-scan@*.service' \
     ipam-backup.timer ipam-backup.service 'ipam-notify@*.service' >/dev/null || true
 fi
 TEXT
@@ -162,6 +162,7 @@ if [ "$1" = purge ]; then
   rm -f /etc/systemd/system/*.wants/ipam.service /etc/systemd/system/*.wants/ipam-cluster@*.service \
     /etc/systemd/system/*.wants/ipam-dns-sync.service \
     /etc/systemd/system/*.wants/ipam-dhcp-sync.service \
+    /etc/systemd/system/*.wants/ipam-dhcp-sync@*.service \
     /etc/systemd/system/*.wants/ipam-notify@*.service \
     /etc/systemd/system/*.wants/ipam-scan@*.timer \
     /etc/systemd/system/*.wants/ipam-scan.timer /etc/systemd/system/*.wants/ipam-backup.timer

@@ -54,7 +54,8 @@ case $profile in
       mypy git nginx haproxy prometheus zsh fish groff man-db systemd dpkg-dev
       lintian python3-pynetbox ansible bind9 bind9-utils bind9-dnsutils knot pdns-server
       pdns-backend-sqlite3 kea-dhcp4-server dnsmasq-base isc-dhcp-server busybox tinyproxy-bin
-      kea-dhcp6-server isc-dhcp-client jq socat snmp snmpd chromium-headless-shell
+      kea-dhcp6-server isc-dhcp-client isc-dhcp-relay ieee-data
+      jq socat snmp snmpd chromium-headless-shell
       containernetworking-plugins podman crun libreoffice-calc valgrind gdb)
     # OpenLDAP and LemonLDAP::NG. The portal needs Perl modules that its package does not require.
     packages+=(slapd ldap-utils liblemonldap-ng-portal-perl libplack-perl libnet-ldap-perl

@@ -18,7 +18,8 @@ EXPOSURE_MAX = '20'  # of systemd-analyze security: 2.0 of 10
 ROOT_EXPOSURE_MAX = '25'
 SYNC_UNITS = ('ipam-dns-sync.service', 'ipam-dhcp-sync.service')
 UNITS = ('ipam.service', 'ipam-cluster@.service', *SYNC_UNITS, 'ipam-scan.service',
-         'ipam-backup.service', 'ipam-notify@.service', 'ipam-scan@.service')
+         'ipam-backup.service', 'ipam-notify@.service', 'ipam-scan@.service',
+         'ipam-dhcp-sync@.service')
 
 
 @test(600)
@@ -116,7 +117,7 @@ def sync_units_are_opt_in(tree, control):
     found = files_below(tree)
     check(not [name for name in found if '.wants/' in name], 'the package enables a unit')
     for unit in (*SYNC_UNITS, 'ipam-scan.timer', 'ipam-backup.timer', 'ipam-notify@*.service',
-                 'ipam-scan@*.timer'):
+                 'ipam-scan@*.timer', 'ipam-dhcp-sync@*.service'):
         check(unit not in read(control, 'postinst'), f'the installation starts {unit}')
         for script in ('prerm', 'postrm'):
             check(unit in read(control, script), f'{script} forgets {unit}')
@@ -176,7 +177,7 @@ def systemd_units_are_valid_and_confined(env):
         done = env.run([analyze, 'verify', '--man=no', path], expect=None)
         complaints = [line for line in done.stderr.split('\n') if name in line]
         check(not complaints, f'{unit}: {complaints}')
-        threshold = ROOT_EXPOSURE_MAX if unit == 'ipam-dhcp-sync.service' else EXPOSURE_MAX
+        threshold = ROOT_EXPOSURE_MAX if unit.startswith('ipam-dhcp-sync') else EXPOSURE_MAX
         done = env.run([analyze, 'security', '--offline=true', f'--threshold={threshold}',
                         '--no-pager', path], expect=None)
         line = next((line for line in done.stdout.split('\n') if 'Overall exposure' in line),
