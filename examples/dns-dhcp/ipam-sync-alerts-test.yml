@@ -10,7 +10,7 @@ tests:
       - {series: 'ipam_dns_last_success_timestamp_seconds{instance="c",zone="example.com"}', values: '0+60x10 stale'}
       - {series: 'ipam_dhcp_last_success_timestamp_seconds{instance="a"}', values: '0+60x40'}
       - {series: 'ipam_dhcp_last_success_timestamp_seconds{instance="b"}', values: '0+60x10 600x30'}
-      - {series: 'ipam_dhcp_last_success_timestamp_seconds{instance="c"}', values: '0+60x10 stale'}
+      - {series: 'ipam_dhcp6_last_success_timestamp_seconds{instance="c"}', values: '0+60x10 stale'}
     alert_rule_test:
       - {eval_time: 25m, alertname: IpamDnsSyncStopped}
       - {eval_time: 25m, alertname: IpamDhcpSyncStopped}
@@ -31,11 +31,11 @@ tests:
           - exp_labels: {severity: critical, instance: b}
             exp_annotations:
               summary: "b has not synchronized its DHCP server for more than 15 minutes"
-              description: "Run `systemctl status ipam-dhcp-sync`."
+              description: "Run `systemctl status 'ipam-dhcp-sync*'`."
           - exp_labels: {severity: critical, instance: c}
             exp_annotations:
               summary: "c has not synchronized its DHCP server for more than 15 minutes"
-              description: "Run `systemctl status ipam-dhcp-sync`."
+              description: "Run `systemctl status 'ipam-dhcp-sync*'`."
 
   # Instance a recovers after three minutes, and b does not recover.
   - interval: 1m
@@ -76,3 +76,19 @@ tests:
             exp_annotations:
               summary: "Conflicts keep 2 of the planned records out of the zone example.com"
               description: "List the conflicts with `ipam dns sync --dry-run`."
+
+  # The synchronization of DHCPv6 fails beside a working one of DHCPv4.
+  - interval: 1m
+    input_series:
+      - {series: 'ipam_dhcp_in_sync{instance="a"}', values: '1x20'}
+      - {series: 'ipam_dhcp_last_success_timestamp_seconds{instance="a"}', values: '0+60x20'}
+      - {series: 'ipam_dhcp6_in_sync{instance="a"}', values: '0x20'}
+      - {series: 'ipam_dhcp6_last_success_timestamp_seconds{instance="a"}', values: '0x20'}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: IpamDhcpOutOfSync
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations:
+              summary: "a cannot update its DHCP server"
+              description: "Read the service's journal, and look up the error in docs/reference/dhcp-rules.md."

@@ -33,16 +33,16 @@ groups:
           description: "List the conflicts with `ipam dns sync --dry-run`."
 
       - alert: IpamDhcpSyncStopped
-        expr: time() - max_over_time(ipam_dhcp_last_success_timestamp_seconds[1d]) > 900
+        expr: time() - max_over_time(ipam_dhcp_last_success_timestamp_seconds[1d]) > 900 or time() - max_over_time(ipam_dhcp6_last_success_timestamp_seconds[1d]) > 900
         for: 5m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has not synchronized its DHCP server for more than 15 minutes"
-          description: "Run `systemctl status ipam-dhcp-sync`."
+          description: "Run `systemctl status 'ipam-dhcp-sync*'`."
 
       # A Kea pair postpones reloads. The threshold is twice the default --reload-interval.
       - alert: IpamDhcpOutOfSync
-        expr: ipam_dhcp_in_sync == 0 and time() - ipam_dhcp_last_success_timestamp_seconds > 600
+        expr: (ipam_dhcp_in_sync == 0 and time() - ipam_dhcp_last_success_timestamp_seconds > 600) or (ipam_dhcp6_in_sync == 0 and time() - ipam_dhcp6_last_success_timestamp_seconds > 600)
         for: 2m
         labels: {severity: warning}
         annotations:

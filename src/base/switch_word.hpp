@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <optional>
 #include <string_view>
 
 #include "base/ascii.hpp"
@@ -25,6 +26,14 @@ inline bool means_on(std::string_view value) {
   return std::ranges::any_of(words, [trimmed = trim(value)](std::string_view word) {
     return equal_ignoring_case(trimmed, word);
   });
+}
+
+// Reads an inherited switch that is on by default, and that "none" therefore turns on. Returns
+// nullopt if the inherited value applies.
+inline std::optional<bool> switch_setting(std::string_view value) {
+  if (means_off(value)) return false;
+  if (means_on(value) || equal_ignoring_case(trim(value), "none")) return true;
+  return std::nullopt;
 }
 
 }  // namespace base

@@ -29,7 +29,7 @@ cli_sources = files(
   'lists/id_names.cpp', 'unused_options.cpp', 'commands/field_commands.cpp',
   'lists/field_display.cpp', 'support/host_card.cpp', 'support/object_facts.cpp',
   'lists/sorter.cpp', 'lists/spool.cpp', 'commands/tree_command.cpp',
-  'commands/nat_commands.cpp', 'support/nat_columns.cpp',
+  'commands/nat_commands.cpp', 'support/nat_columns.cpp', 'support/client_rows.cpp',
   'commands/service_commands.cpp', 'support/service_options.cpp',
   'support/backup_series.cpp', 'support/imports/import_source.cpp',
   'support/imports/netbox_download.cpp', 'support/imports/field_import.cpp',

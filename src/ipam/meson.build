@@ -48,6 +48,7 @@ ipam_sources = files(
   'rules/imports/rival_holders.cpp', 'model/imports/row_hints.cpp',
   'model/catalog/field_values.cpp', 'rules/fields/definitions.cpp',
   'rules/fields/written_values.cpp', 'model/addresses/sighting_rules.cpp',
+  'rules/addresses/former_clients.cpp', 'model/addresses/duid.cpp',
   'rules/addresses/aging.cpp', 'index/usage/usage_index.cpp', 'index/observations/finding_index.cpp',
   'model/addresses/host_macs.cpp', 'index/usage/shortage.cpp',
   'rules/fields/inheritance.cpp', 'rules/networks/tenants.cpp', 'rules/imports/new_records.cpp',

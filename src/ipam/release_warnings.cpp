@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <variant>
@@ -20,9 +21,7 @@ constexpr std::size_t unsynchronized_hosts_named_max = 10;
 std::optional<bool> is_dhcp_sync_off(const Metadata& metadata) {
   const std::string* const value = find_value(metadata, "dhcp.sync");
   if (value == nullptr) return std::nullopt;
-  if (base::means_off(*value)) return true;
-  if (base::means_on(*value) || base::equal_ignoring_case(base::trim(*value), "none")) return false;
-  return std::nullopt;
+  return base::switch_setting(*value).transform(std::logical_not());
 }
 
 // Collects the hosts with dhcp.sync=off that a command ends. A move releases its old allocation.

@@ -9,6 +9,7 @@
 #include "base/try.hpp"
 #include "ipam/index/address_plan.hpp"
 #include "ipam/keys/key_store.hpp"
+#include "ipam/model/addresses/duid.hpp"
 #include "ipam/model/audit_chain.hpp"
 #include "ipam/model/digest.hpp"
 #include "ipam/model/outcome_codec.hpp"
@@ -142,8 +143,13 @@ Applied StateMachine::apply(Revision revision, TimeMs timestamp, const Command& 
   applied.changes.reserve(changes_per_operation + (key ? changes_per_key : 0));
   keys.expire(clock, applied.changes);
   // While a boot guard is set, the clock may be wrong.
-  if (plan.today() != day_before && !command.boot_guard && rules_of(version).observations_age)
+  if (plan.today() != day_before && !command.boot_guard && rules_of(version).observations_age) {
     forget_outdated(implementation_->plan, applied.changes);
+    // Counting from the previous entry's day keeps one jump of the clock from deleting clients.
+    if (const TimeMs left_by = start_of(day_before) - former_client_ms_max;
+        left_by > 0 && rules_of(version).clients_are_remembered)
+      applied.changes.emplace_back(FormerClientsAged{left_by});
+  }
   const bool is_known = key && keys.replay(*key, clock, applied);
   if (!is_known && !within_limits) {
     applied.outcome = within_limits.error();
@@ -172,6 +178,7 @@ Applied StateMachine::apply(Revision revision, TimeMs timestamp, const Command& 
     digest.add(change);
     const auto* const put = std::get_if<AllocationPut>(&change);
     if (put != nullptr && put->allocation.released_at) usage.note_ended(put->allocation);
+    if (std::holds_alternative<FormerClientPut>(change)) note_former_clients();
   }
   counters.digest = digest.value();
   return applied;
@@ -419,7 +426,9 @@ void StateMachine::load_observation(const Observation& observation) {
   };
   if (plan.vrf(one.vrf) == nullptr) refuse("its VRF does not exist");
   if (plan.observations().find(one.vrf, one.address)) refuse("it is duplicated");
-  if (one.hostname.size() > hostname_bytes_max) refuse("its hostname is too long");
+  if (std::max(one.hostname.size(), one.client.hostname.size()) > hostname_bytes_max)
+    refuse("its hostname is too long");
+  if (one.client.duid.size() > 3 * duid_bytes_max) refuse("its DUID is too long");
   if (one.last_seen > day_of(time_ms_max) ||
       std::max({one.first_seen, one.mac_seen, one.other_mac_seen, one.partial_days}) >
           one.last_seen)

@@ -126,6 +126,8 @@ class StateMachine {
 
   // The quarantine that the address is in, in the network that would hand it out; or nullptr.
   const Quarantine* quarantine_of(const Address& address, VrfId vrf = vrf_default) const;
+  // Returns the lowest quarantine that overlaps the range, or nullptr.
+  const Quarantine* first_quarantine_over(VrfId vrf, const AddressRange& range) const;
   std::size_t quarantine_count() const;
 
   // The reservation that covers the address, in the network that would hand it out; or nullptr.
@@ -162,6 +164,8 @@ class StateMachine {
   void visit_observations(VrfId vrf, const Address& from,
                           const std::function<bool(const Observation&)>& visit) const;
   std::size_t observation_count() const;
+  // Returns false only if state.db has no former client. No decision may depend on this.
+  bool may_have_former_clients() const { return may_have_former_clients_; }
   // Counts the network's own free addresses that a recent observation withholds. It costs as much
   // as AddressPlan::allocatable(). REQUIRES: the network exists.
   std::uint64_t observed_count(NetworkId id) const;
@@ -233,6 +237,7 @@ class StateMachine {
   void load_observation(const Observation& observation);  // after the VRFs; throws like them
   void load_vacated(const VacatedRange& range);           // after the VRFs; throws like them
   void load_departure(const Departure& departure);
+  void note_former_clients() { may_have_former_clients_ = true; }
   void load_pool_use(const PoolUse& use);  // after the networks; throws like them
   void load_outcome(StoredOutcome stored);
   void load_clock_offset(const ClockOffset& offset);
@@ -248,6 +253,7 @@ class StateMachine {
  private:
   struct Implementation;
   std::unique_ptr<Implementation> implementation_;
+  bool may_have_former_clients_ = false;
 };
 
 }  // namespace ipam

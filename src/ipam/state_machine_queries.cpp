@@ -273,6 +273,11 @@ void StateMachine::visit_reservations(ReservationId from,
     if (!visit(it->second)) return;
 }
 
+const Quarantine* StateMachine::first_quarantine_over(VrfId vrf, const AddressRange& range) const {
+  const AddressPlan& plan = implementation_->plan;
+  return plan.vrf(vrf) != nullptr ? plan.first_quarantine_over(vrf, range) : nullptr;
+}
+
 std::size_t StateMachine::quarantine_count() const {
   return implementation_->plan.quarantines().size();
 }

@@ -14,6 +14,7 @@
 #include "ipam/index/access/permissions.hpp"
 #include "ipam/index/catalog/catalog.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
+#include "ipam/model/addresses/duid.hpp"
 #include "ipam/model/addresses/sighting_rules.hpp"
 #include "ipam/model/versions.hpp"
 #include "ipam/release_warnings.hpp"
@@ -617,6 +618,7 @@ class WriteReview {
 
   // A pool never leases the gateway's address.
   void note_pool_host(const Reservation& pool, const Allocation& host, const Network& network) {
+    if (is_identified_by_duid(host)) return;
     if (host.first != host.last || network.gateway() != host.first)
       pool_hosts_[pool.id].emplace(host.first, host.id);
   }

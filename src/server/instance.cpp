@@ -156,6 +156,7 @@ std::expected<std::unique_ptr<Instance>, std::string> Instance::open(
   instance->executor_ =
       std::make_unique<Executor>(io, options.node, *instance->replica_, *instance->node_, hub,
                                  instance->metrics_, *instance->status_, backup_ended);
+  instance->executor_->use_vendors(options.mac_vendors);
   instance->on_auth_decided_ = options.on_auth_decided;
   instance->auth_ = std::make_unique<AuthRequirement>(auth, *instance->replica_, *instance->node_,
                                                       [self] { self->apply_auth_mode(); });

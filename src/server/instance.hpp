@@ -50,6 +50,7 @@ struct InstanceOptions {
   // For start_read_only() on a full disk. Current data is then still served from memory if state.db
   // fails, and only the reads that need that file return its error.
   bool outlives_state_store = false;
+  std::shared_ptr<const api::MacVendors> mac_vendors = {};
 };
 
 class Instance {

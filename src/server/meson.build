@@ -23,6 +23,7 @@ server_config_sources = files(
   'config/ignored_variables.cpp', 'config/new_file.cpp', 'config/oidc_settings.cpp',
   'config/options.cpp', 'config/invitation.cpp', 'config/ldap_settings.cpp',
   'config/proxy_settings.cpp', 'config/secret.cpp', 'config/settings.cpp',
+  'config/vendor_files.cpp',
   'config/shared_settings.cpp', 'status/node_report.cpp')
 server_config_lib = static_library('server_config', server_config_sources,
   dependencies: [usual, base, api, cli, oidc, boost_json])

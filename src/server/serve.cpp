@@ -28,6 +28,7 @@
 #include "server/config/new_file.hpp"
 #include "server/config/secret.hpp"
 #include "server/config/shared_settings.hpp"
+#include "server/config/vendor_files.hpp"
 #include "server/datadir/local_token.hpp"
 #include "server/datadir/machine_servers.hpp"
 #include "server/instance.hpp"
@@ -164,6 +165,7 @@ class Process {
       http_->note_wanting(api::client_name(actor));
     };
     InstanceOptions instance_options_ = instance_options(options_);
+    instance_options_.mac_vendors = read_mac_vendors(options_, logger_);
     instance_options_.gate.requests_per_second = options_.requests_per_second;
     instance_options_.gate.has_page = options_.has_page;
     instance_options_.gate.is_netbox_strict = options_.is_netbox_strict;

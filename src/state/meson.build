@@ -3,7 +3,7 @@ state_sources = files(
   'tables/key_records.cpp',
   'tables/key_rows.cpp',
   'tables/migrations.cpp',
-  'tables/observation_rows.cpp',
+  'tables/observation_rows.cpp', 'tables/client_rows.cpp',
   'tables/discovery_rows.cpp', 'tables/vacated_rows.cpp',
   'tables/row.cpp',
   'tables/row_checksum.cpp',

@@ -29,6 +29,7 @@ transfer_sources = files(
   'syntax/xml_tree.cpp',
   'export/ansible_inventory.cpp',
   'export/dhcp_settings.cpp',
+  'export/dhcp_options.cpp',
   'export/dhcp_writer.cpp',
   'export/dns_names.cpp',
   'export/name_holders.cpp',

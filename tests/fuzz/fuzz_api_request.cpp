@@ -49,6 +49,12 @@ struct EmptyHistory {
   ipam::HistoryAnswer operator()(const ipam::HostsQuery& query) const {
     return ipam::PieceAt<ipam::Allocation>{{}, query.is_descending ? query.from : query.to};
   }
+  ipam::HistoryAnswer operator()(const ipam::FormerClientsQuery&) const {
+    return ipam::FoundClients();
+  }
+  ipam::HistoryAnswer operator()(const ipam::ClientSearchQuery&) const {
+    return ipam::FoundClients{.next = {.is_done = true}};
+  }
   ipam::HistoryAnswer operator()(const ipam::HostCountsQuery&) const {
     return ipam::HostCountsAt();
   }

@@ -8,6 +8,7 @@ fuzzers = [
   ['filter', [api]],
   ['cidr', [ipam]],
   ['nat', [ipam]],
+  ['dhcp_values', [api]],
   ['transfer', [transfer, syncer_dhcp]],
   ['workbook', [transfer]],
   ['source_fields', [transfer]],

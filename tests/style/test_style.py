@@ -83,6 +83,7 @@ PURE = re.compile(r'^(raft/core/|raft/node/driver|src/ipam/|src/transfer/|src/ap
                   r'src/scan/(?:findings|lookups|packets|ptr_messages|sweep|targets)\.|'
                   r'src/syncer/dhcp/(?:config_text|decisions|guard|kea_base|subnet_merger)\.|'
                   r'src/syncer/dhcp/(?:kea_commands|kea_config|kea_placement|reload_timing)\.|'
+                  r'src/syncer/dhcp/(?:kea_host|option_screen|subnet_interfaces|subnet_text)\.|'
                   r'src/syncer/dhcp/comparison/|'
                   r'src/syncer/dns/(?!api_source|command|dns_connection|gssapi|kerberos|runner)|'
                   r'src/syncer/follow/(?:backoff|refusal|required_fields|service_schedule)\.|'

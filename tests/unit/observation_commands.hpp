@@ -3,6 +3,7 @@
 #pragma once
 
 #include "base/random.hpp"
+#include "ipam/model/addresses/mac.hpp"
 #include "ipam/model/command.hpp"
 
 namespace unit {
@@ -26,6 +27,18 @@ inline ipam::CommandBody random_observation_command(base::Random& random,
     if (random.chance(30)) sighting.hostname = "seen";
   }
   return command;
+}
+
+// Turns a third of the reports into leases for two addresses, whose clients therefore change often.
+inline ipam::CommandBody with_leases(ipam::CommandBody body) {
+  auto* const report = std::get_if<ipam::Observe>(&body);
+  if (report == nullptr || report->sightings.size() % 3 != 0) return body;
+  for (ipam::Sighting& sighting : report->sightings) {
+    sighting.address.value = (sighting.address.value & ~ipam::U128{0xfe}) | 2U;
+    sighting.evidence = ipam::Evidence::lease;
+    if (sighting.mac == 3) sighting.duid = "00:04:" + ipam::mac_text(1 + (sighting.day % 2));
+  }
+  return body;
 }
 
 }  // namespace unit

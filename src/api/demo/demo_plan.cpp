@@ -252,6 +252,18 @@ void add_nat_mappings(std::vector<DemoRequest>& requests) {
           "tcp/203.0.113.11:443:8443");
 }
 
+// A visitor had the first address of London's office pool before its present client.
+constexpr int former_client_days_ago = 5;
+DemoRequest former_client_report() {
+  const json::object lease{{"ip", fmt::format("10.10.20.{}", first_in_pool)},
+                           {"mac", demo_mac(0, 0, 17)},
+                           {"hostname", "laptop-17"},
+                           {"evidence", "lease"}};
+  DemoRequest report{"/observations", {{"hosts", json::array(1, lease)}}};
+  report.days_ago = former_client_days_ago;
+  return report;
+}
+
 // Adds requests that imitate a day of work in the office network, so that the demo has a history to
 // show.
 void add_daily_work(std::vector<DemoRequest>& requests) {
@@ -323,12 +335,14 @@ std::vector<DemoRequest> demo_requests() {
   }
   add_virtual_machines(hosts);
   for (DemoRequest& request : requests) request.days_ago = demo_history_days;
-  for (auto& [days_ago, operations] : hosts.operations_by_days_ago)
+  for (auto& [days_ago, operations] : hosts.operations_by_days_ago) {
     requests.emplace_back(demo_transaction(std::move(operations))).days_ago = days_ago;
+    if (days_ago == former_client_days_ago) requests.push_back(former_client_report());
+  }
   add_nat_mappings(requests);
   // The scan also finds a second host on a printer's address, and two hosts that nobody recorded.
   hosts.scanned.push_back({{"ip", "10.10.20.11"}, {"mac", demo_mac(0, 0, 1)}});
-  hosts.scanned.push_back({{"ip", "10.10.20.150"}, {"mac", demo_mac(0, 0, 2)}});
+  hosts.scanned.push_back({{"ip", "10.10.20.150"}, {"mac", "b8:27:eb:00:00:02"}});
   hosts.scanned.push_back({{"ip", "10.10.20.151"}, {"mac", demo_mac(0, 0, 3)}});
   requests.push_back({"/observations", {{"hosts", std::move(hosts.scanned)}}});
   requests.push_back({"/observations", {{"hosts", std::move(hosts.leased)}}});

@@ -82,6 +82,7 @@ class NarrowedWalk : public AddressWalk {
   }
 
   std::optional<NetworkScans> scans_;
+  const MacVendors* vendors_ = nullptr;
   std::optional<std::set<AddressPlace>> matches_;
   std::optional<FindingSieve> sieve_;
 
@@ -125,6 +126,7 @@ class AllocatedAddresses final : public NarrowedWalk {
   }
 
   Task<> prepare(Steps& steps, const ipam::PinnedView& plan) override {
+    vendors_ = steps.view().vendors;
     scans_.emplace(plan.current());
     Candidates candidates = indexed_hosts();
     if (candidates.is_selective()) co_await collect_matches(steps, plan, candidates, filter());
@@ -171,7 +173,7 @@ class AllocatedAddresses final : public NarrowedWalk {
     write_network_place(json, plan, network);
     json.key("observation");
     if (const auto found = scans_->finding_of(allocation))
-      write_finding(json, found->first, found->second);
+      write_finding(json, found->first, found->second, {plan.current(), vendors_});
     else
       json.null();
     json.end_object();
@@ -190,6 +192,7 @@ class ObservedAddresses final : public NarrowedWalk {
   bool has(FindingStatus status) const { return statuses_.test(static_cast<std::size_t>(status)); }
 
   Task<> prepare(Steps& steps, const ipam::PinnedView& plan) override {
+    vendors_ = steps.view().vendors;
     Candidates candidates = indexed_hosts();
     // Few allocated hosts have one of the other statuses, so the sieve finds those faster.
     const bool wants_many =
@@ -222,7 +225,7 @@ class ObservedAddresses final : public NarrowedWalk {
       std::string text;
       JsonWriter json(text);
       json.begin_object();
-      write_finding_fields(json, finding, status);
+      write_finding_fields(json, finding, status, {state, vendors_});
       json.id("network_id", network.id);
       write_network_place(json, plan, network);
       json.end_object();

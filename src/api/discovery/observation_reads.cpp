@@ -91,7 +91,7 @@ Task<http::Response> read_findings(Steps& steps, ipam::NetworkId id, FindingFilt
       if (!filter.statuses.test(static_cast<std::size_t>(status))) continue;
       std::string object;
       JsonWriter json(object);
-      write_finding(json, finding, status);
+      write_finding(json, finding, status, {state, steps.view().vendors});
       if (!body.add(ipam::to_string(address), object)) break;
     }
     if (body.is_full() || addresses.size() < list_objects_max) co_return body.finish();

@@ -131,7 +131,7 @@ bool ObservationSearch::find_newest_days(const ipam::StateMachine& state) {
   return false;
 }
 
-void ObservationSearch::write(JsonWriter& json) const {
+void ObservationSearch::write(JsonWriter& json, const DeviceSources& sources) const {
   if (matches_.empty()) return;
   json.key("observations");
   json.begin_array();
@@ -139,7 +139,7 @@ void ObservationSearch::write(JsonWriter& json) const {
     const auto newest = newest_days_.find(match.network_id);
     const ipam::Day day = newest != newest_days_.end() ? newest->second.day() : 0;
     json.begin_object();
-    write_finding_fields(json, match.finding, status_of(match.finding, day));
+    write_finding_fields(json, match.finding, status_of(match.finding, day), sources);
     json.id("network_id", match.network_id);
     json.prefix("network", match.prefix);
     json.text("vrf", match.vrf);

@@ -25,7 +25,7 @@ class ObservationSearch {
   // allocations were searched. REQUIRES: the terms and the filter are resolved.
   bool advance(const ipam::PinnedView& plan);
   // Writes the matches, if there are any, into a JSON object that is already open.
-  void write(JsonWriter& json) const;
+  void write(JsonWriter& json, const DeviceSources& sources) const;
 
  private:
   struct Match {

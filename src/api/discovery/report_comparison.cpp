@@ -7,6 +7,7 @@
 #include "api/discovery/false_answers.hpp"
 #include "api/filter/finding.hpp"
 #include "ipam/model/addresses/host_macs.hpp"
+#include "ipam/model/versions.hpp"
 
 namespace api {
 namespace {
@@ -53,6 +54,9 @@ bool shows_lessee(const std::vector<ipam::Sighting>& sightings, const ipam::Obse
 
 bool differs_only_in_evidence(ipam::Observation next, const ipam::Observation& known) {
   next.evidence = known.evidence;
+  // The first lease of a host that was known otherwise is no news either.
+  if (!known.client.exists() || is_same_client(known.client, next.client))
+    next.client = known.client;
   return next == known;
 }
 
@@ -72,7 +76,9 @@ Task<Refusable<>> ReportComparison::run(Steps& steps) {
   if (vrf == nullptr || !caller_.may_see(vrf->id))
     co_return std::unexpected(vrf_not_found(report_.vrf));
   vrf_ = vrf->id;
-  today_ = ipam::day_of(report_.now.value_or(steps.state().counters().now));
+  const ipam::TimeMs now = report_.now.value_or(steps.state().counters().now);
+  today_ = ipam::day_of(now);
+  if (ipam::rules_of(steps.view().version).clients_are_remembered) reported_at_ = now;
   std::size_t visits = 0;
   for (ipam::Sighting& sighting : report_.sightings) {
     locate(steps.state(), std::move(sighting));
@@ -114,6 +120,9 @@ void ReportComparison::locate(const ipam::StateMachine& state, ipam::Sighting si
   if (is_new)
     reported = {network->id, network->gateway() == address,
                 state.sighting_context(network->id, address, report_.began_at)};
+  reported.context.reported_at = reported_at_;
+  // An earlier command version cannot hold a DUID, and the report must not be refused for that.
+  if (!reported_at_ || sighting.evidence != ipam::Evidence::lease) sighting.duid.clear();
   sighting.day = std::min(sighting.day, today_);
   // A released host that had many addresses is no proxy.
   const auto former = former_holder(sighting, reported.context);

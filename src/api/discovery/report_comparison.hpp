@@ -81,6 +81,7 @@ class ReportComparison {
   const Caller caller_;
   ipam::VrfId vrf_;
   ipam::Day today_ = 0;
+  std::optional<ipam::TimeMs> reported_at_;  // See ipam::SightingContext.
 
   std::map<ipam::Address, Reported> addresses_;
   std::map<ipam::NetworkId, NetworkAnswers> answers_;

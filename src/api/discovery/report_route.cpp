@@ -11,6 +11,7 @@
 #include "api/core/steps/write.hpp"
 #include "api/core/token_secret.hpp"
 #include "api/discovery/report_comparison.hpp"
+#include "ipam/model/addresses/duid.hpp"
 #include "ipam/model/addresses/mac.hpp"
 
 namespace api {
@@ -33,6 +34,9 @@ std::optional<std::string_view> read_host_field(std::string_view name, std::stri
     if (!mac || !ipam::is_interface_mac(*mac))
       return "a unicast MAC address such as 00:1c:c4:78:ec:46";
     sighting.mac = ipam::to_number(*mac);
+  } else if (name == "duid" && !text.empty()) {
+    sighting.duid = ipam::parse_duid(text).value_or("");
+    if (sighting.duid.empty()) return "a DUID such as 00:03:00:01:00:1c:c4:78:ec:46";
   } else if (name == "seen_at") {
     const auto time = ipam::parse_rfc3339(text);
     if (!time) return "an RFC 3339 time such as 2030-01-31T12:00:00Z";
@@ -69,10 +73,11 @@ ipam::Sighting read_reported_host(Fields& fields, const boost::json::value& host
         fields.complain(Problem::invalid_field,
                         fmt::format("\"hosts[{}].partial\" must be true or false", index));
     } else if (name != "ip" && name != "mac" && name != "hostname" && name != "seen_at" &&
-               name != "evidence") {
+               name != "evidence" && name != "duid") {
       fields.complain(Problem::unknown_field,
                       fmt::format("unknown field {} in hosts[{}]; known fields: ip, mac, hostname, "
-                                  "seen_at, partial, evidence", quoted(name), index));
+                                  "seen_at, partial, evidence, duid",
+                                  quoted(name), index));
     } else if (const boost::json::string* const value = member.value().if_string()) {
       const std::string_view text(value->data(), value->size());
       if (const auto expected = read_host_field(name, text, sighting))

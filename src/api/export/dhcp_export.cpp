@@ -13,7 +13,6 @@
 #include "api/filter/candidates.hpp"
 #include "ipam/index/catalog/catalog.hpp"
 #include "ipam/pinned_view.hpp"
-#include "transfer/export/dhcp_writer.hpp"
 
 namespace api {
 namespace {
@@ -24,9 +23,9 @@ bool carries_tag(const auto& object, std::string_view tag) {
 
 class DhcpSource final : public http::BodySource {
  public:
-  DhcpSource(const ipam::StateMachine& state, transfer::ExportFormat format, ipam::VrfId vrf,
-             std::string tag, bool has_boot_settings)
-      : plan_(state), vrf_(vrf), tag_(std::move(tag)), writer_(format, has_boot_settings) {
+  DhcpSource(const ipam::StateMachine& state, const transfer::dhcp::ExportChoices& choices,
+             ipam::VrfId vrf, std::string tag)
+      : plan_(state), vrf_(vrf), tag_(std::move(tag)), writer_(choices) {
     Filter tagged;
     tagged.add({.field = object_fields::tags, .any_of = {tag_}});
     candidates_ = Candidates(ipam::Table::networks, tagged, std::array{vrf});
@@ -78,7 +77,7 @@ class DhcpSource final : public http::BodySource {
     const auto note = [this](const ipam::Network& network) {
       next_candidate_ = network.id.value() + 1;
       const bool is_served = network.vrf == vrf_ && carries_tag(network, tag_);
-      if (is_served && network.prefix.base.family == ipam::Family::ipv4)
+      if (is_served && network.prefix.base.family == writer_.family())
         tagged_.insert(network.prefix);
       if (left_ == 0) stage_ = Stage::tags;
       else --left_;
@@ -101,33 +100,38 @@ class DhcpSource final : public http::BodySource {
     return true;
   }
 
-  // Checks the next pool address for a quarantine. Quarantines come from the current state, because
-  // a PinnedView has none. This is safe: if a quarantine has ended since the export began, its
+  // Reads the next quarantine in a pool. Quarantines come from the current state, because a
+  // PinnedView has none. This is safe: if a quarantine has ended since the export began, its
   // address may be leased. The lookup is by address, so it still works if a network is split or
   // merged during the export.
   void read_quarantine() {
-    const auto address = may_have_quarantines_ ? writer_.next_in_pool(unchecked_) : std::nullopt;
-    if (!address) {
+    const auto pool = writer_.next_in_pool(unchecked_);
+    if (!pool) {
       stage_ = Stage::vacated;
       unchecked_ = 0;
       return;
     }
-    const ipam::Quarantine* const quarantine = plan_.current().quarantine_of(*address, vrf_);
+    const ipam::Quarantine* const quarantine = plan_.current().first_quarantine_over(vrf_, *pool);
     if (quarantine != nullptr) writer_.add_quarantine(*quarantine);
-    unchecked_ = (quarantine != nullptr ? quarantine->last : *address).value + 1;
+    unchecked_ =
+        (quarantine != nullptr ? std::min(quarantine->last, pool->last) : pool->last).value + 1;
   }
 
   // Reads the next vacated range from the current state, like a quarantine. A former pool needs no
   // check, because a pool that covers it again ends its mark.
   void read_vacated() {
-    std::optional<ipam::VacatedRange> next;
-    if (const auto address = writer_.next_in_pool(unchecked_))
-      plan_.current().visit_vacated(vrf_, {*address, subnet_.last()}, [&next](const auto& range) {
-        next = range;
-        return false;
-      });
-    if (!next)
+    const auto pool = writer_.next_in_pool(unchecked_);
+    if (!pool) {
       stage_ = Stage::output;
+      return;
+    }
+    std::optional<ipam::VacatedRange> next;
+    plan_.current().visit_vacated(vrf_, *pool, [&next](const auto& range) {
+      next = range;
+      return false;
+    });
+    if (!next)
+      unchecked_ = pool->last.value + 1;
     else if (next->cause == ipam::VacatedBy::pool)
       unchecked_ = next->last.value + 1;
     else
@@ -161,7 +165,6 @@ class DhcpSource final : public http::BodySource {
     } else if (carries_tag(*network, tag_)) {
       writer_.open_subnet(out_, *network);
       subnet_ = network->prefix;
-      may_have_quarantines_ = false;
       unchecked_ = 0;
       stage_ = Stage::pools;
     } else {
@@ -180,9 +183,6 @@ class DhcpSource final : public http::BodySource {
         if (ipam::is_dhcp_pool(reservation)) writer_.add_pool(out_, reservation);
         return true;
       });
-      const ipam::StateMachine& now = plan_.current();
-      if (now.network(network.id) == nullptr || now.stats(network.id).quarantined > 0)
-        may_have_quarantines_ = true;
     } else {
       plan_.visit_allocations_in(network.id, from, [this](const ipam::Allocation& allocation) {
         if (!has_time_for(allocation.first)) return false;
@@ -217,8 +217,6 @@ class DhcpSource final : public http::BodySource {
   ipam::Prefix subnet_;
   ipam::Prefix next_;  // The search for the next network starts at this prefix.
   std::optional<ipam::U128> resume_at_;
-  // Whether the subnet being written may have quarantined addresses.
-  bool may_have_quarantines_ = false;
   // The lowest address that the current stage has not checked yet.
   ipam::U128 unchecked_ = 0;
   bool is_cancelled_ = false;
@@ -227,23 +225,24 @@ class DhcpSource final : public http::BodySource {
 }  // namespace
 
 std::expected<std::shared_ptr<http::BodySource>, http::Response> dhcp_export(
-    const ipam::StateMachine& state, transfer::ExportFormat format, ipam::VrfId vrf,
-    const std::string& tag, bool has_boot_settings) {
+    const ipam::StateMachine& state, const transfer::dhcp::ExportChoices& choices, ipam::VrfId vrf,
+    const std::string& tag) {
+  const ipam::Family family = transfer::dhcp_family_of(choices.format);
   bool is_found = false;
   state.catalog().terms(ipam::Table::networks).visit(ipam::Term::tag(tag), 0, [&](auto id) {
     const ipam::Network* const network = state.network(ipam::NetworkId(id));
-    is_found = network != nullptr && network->vrf == vrf &&
-               network->prefix.base.family == ipam::Family::ipv4 && carries_tag(*network, tag);
+    is_found = network != nullptr && network->vrf == vrf && network->prefix.base.family == family &&
+               carries_tag(*network, tag);
     return !is_found;
   });
   if (!is_found)
     return std::unexpected(problem(
         Problem::network_not_found,
-        fmt::format("no IPv4 network in the VRF {} has the tag {}. Add that tag to the networks "
+        fmt::format("no IPv{} network in the VRF {} has the tag {}. Add that tag to the networks "
                     "that the DHCP server serves, or choose another tag or VRF",
-                    quoted(state.vrf(vrf)->name), quoted(tag))));
-  return std::shared_ptr<http::BodySource>(
-      std::make_shared<DhcpSource>(state, format, vrf, tag, has_boot_settings));
+                    family == ipam::Family::ipv6 ? 6 : 4, quoted(state.vrf(vrf)->name),
+                    quoted(tag))));
+  return std::shared_ptr<http::BodySource>(std::make_shared<DhcpSource>(state, choices, vrf, tag));
 }
 
 }  // namespace api

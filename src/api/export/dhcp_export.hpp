@@ -8,16 +8,15 @@
 
 #include "http/message.hpp"
 #include "ipam/state_machine.hpp"
-#include "transfer/export/writer.hpp"
+#include "transfer/export/dhcp_writer.hpp"
 
 namespace api {
 
-// Returns the body of the export. It returns an error response if no IPv4 network of the VRF has
-// the tag, because a mistyped tag would otherwise produce an empty file that removes every host
-// from the DHCP server.
-// REQUIRES: is_dhcp_format(format), the VRF exists, and `has_boot_settings` only for dhcpd.
+// Returns the body of the export. It returns an error response if no network of the VRF and of the
+// format's family has the tag, because a mistyped tag would otherwise produce an empty file that
+// removes every host from the DHCP server. REQUIRES: the VRF exists.
 std::expected<std::shared_ptr<http::BodySource>, http::Response> dhcp_export(
-    const ipam::StateMachine& state, transfer::ExportFormat format, ipam::VrfId vrf,
-    const std::string& tag, bool has_boot_settings);
+    const ipam::StateMachine& state, const transfer::dhcp::ExportChoices& choices, ipam::VrfId vrf,
+    const std::string& tag);
 
 }  // namespace api

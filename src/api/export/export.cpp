@@ -23,6 +23,7 @@
 #include "api/query/past_plan.hpp"
 #include "ipam/index/catalog/catalog.hpp"
 #include "ipam/model/catalog/named_vlan.hpp"
+#include "ipam/model/versions.hpp"
 #include "ipam/pinned_view.hpp"
 #include "transfer/export/dhcp_writer.hpp"
 
@@ -266,6 +267,7 @@ std::string file_name(const WantedExport& wanted) {
     case transfer::ExportFormat::hosts: return "hosts";
     case transfer::ExportFormat::xlsx: return "ipam.xlsx";
     case transfer::ExportFormat::kea: return "ipam.json";
+    case transfer::ExportFormat::kea6: return "ipam6.json";
     case transfer::ExportFormat::dnsmasq: return "dnsmasq.hosts";
     case transfer::ExportFormat::dhcpd: return "ipam.conf";
     case transfer::ExportFormat::ansible: return "inventory.ini";
@@ -328,15 +330,6 @@ http::Response render_export(const ipam::StateMachine& state, const Caller& call
   auto selection = selection_of(state, caller, wanted);
   if (!selection) return selection.error();
   http::Response response = with_file_headers({}, wanted);
-  if (transfer::is_dhcp_format(wanted.format)) {
-    const auto tags = wanted.filter.required<std::string>(object_fields::tags);
-    auto source = dhcp_export(state, wanted.format, selection->vrf.value_or(ipam::vrf_default),
-                              tags.empty() ? std::string(transfer::dhcp::dhcp_tag) : tags.front(),
-                              wanted.has_boot_settings);
-    if (!source) return source.error();
-    response.stream = *std::move(source);
-    return response;
-  }
   if (knows_vrfs(wanted.format) && selection->has_catalog() &&
       state.quarantine_count() + state.vacated_count() > 0)
     response.headers.push_back(
@@ -572,6 +565,22 @@ Task<http::Response> export_now(Steps& steps, const Caller& caller, const Wanted
   co_return response;
 }
 
+Task<http::Response> export_for_dhcp(Steps& steps, const Caller& caller,
+                                     const WantedExport& wanted) {
+  const auto selection = selection_of(steps.state(), caller, wanted);
+  if (!selection) co_return selection.error();
+  const auto tags = wanted.filter.required<std::string>(object_fields::tags);
+  auto source = dhcp_export(steps.state(),
+                            {wanted.format, wanted.has_boot_settings,
+                             ipam::rules_of(steps.view().version).exports_have_options},
+                            selection->vrf.value_or(ipam::vrf_default),
+                            tags.empty() ? std::string(transfer::dhcp::dhcp_tag) : tags.front());
+  if (!source) co_return source.error();
+  http::Response response = with_file_headers(list_head(steps.view().applied), wanted);
+  response.stream = *std::move(source);
+  co_return response;
+}
+
 Task<http::Response> export_at(Steps& steps, Moment moment, const Caller& caller,
                                WantedExport wanted) {
   const PointInTime when = co_await revision_at(steps, moment);
@@ -666,8 +675,12 @@ Body export_rows(const Call& call) {
     return Run{call.consistency, [at = **moment, caller = call.caller, wanted](Steps& steps) {
                  return export_at(steps, at, caller, wanted);
                }};
+  if (transfer::is_dhcp_format(wanted.format))
+    return Run{call.consistency, [caller = call.caller, wanted](Steps& steps) {
+                 return export_for_dhcp(steps, caller, wanted);
+               }};
   // The review of a filter needs steps.
-  if (!wanted.filter.is_empty() && !transfer::is_dhcp_format(wanted.format))
+  if (!wanted.filter.is_empty())
     return Run{call.consistency, [caller = call.caller, wanted](Steps& steps) {
                  return export_now(steps, caller, wanted);
                }};

@@ -6,13 +6,63 @@
 #include <algorithm>
 #include <utility>
 
+#include "api/core/mac_vendors.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/text.hpp"
+#include "ipam/index/catalog/catalog.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/model/addresses/mac.hpp"
 #include "ipam/model/addresses/sighting_rules.hpp"
 
 namespace api {
+namespace {
+
+constexpr std::size_t same_mac_hosts_max = 3;
+// A virtual router has one MAC address in many VRFs, and a row must stay cheap.
+constexpr std::size_t same_mac_visits_max = 64;
+
+void write_hosts_with_mac(JsonWriter& json, const Finding& finding, const ipam::Observation& seen,
+                          const ipam::StateMachine& state) {
+  std::size_t visits = 0;
+  std::size_t count = 0;
+  const auto add = [&](std::uint64_t id) {
+    const auto host = finding.allocation_id == ipam::AllocationId(id)
+                          ? std::nullopt
+                          : state.allocation(ipam::AllocationId(id));
+    if (host && ipam::planned_mac_of(*host) == seen.mac &&
+        state.network(host->network_id)->vrf == seen.vrf) {
+      json.begin_object();
+      json.id("id", host->id);
+      json.address("ip", host->first);
+      json.text("hostname", host->hostname);
+      json.end_object();
+      ++count;
+    }
+    return count < same_mac_hosts_max && ++visits < same_mac_visits_max;
+  };
+  if (const auto term = ipam::Term::metadata(ipam::mac_key, ipam::mac_text(seen.mac)))
+    state.catalog().terms(ipam::Table::allocations).visit(*term, 0, add);
+}
+
+void write_device(JsonWriter& json, const Finding& finding, const DeviceSources& sources) {
+  const std::optional<ipam::Observation>& seen = finding.observation;
+  const ipam::MacNumber mac = seen ? seen->mac : 0;
+  if (seen && !seen->client.duid.empty()) json.text("duid", seen->client.duid);
+  if (sources.vendors != nullptr) {
+    const std::string_view vendor = mac != 0 ? sources.vendors->find(mac) : std::string_view();
+    if (vendor.empty())
+      json.null("vendor");
+    else
+      json.text("vendor", vendor);
+  }
+  json.boolean("mac_is_local", is_local_mac(mac));
+  json.key("same_mac");
+  json.begin_array();
+  if (seen && mac != 0) write_hosts_with_mac(json, finding, *seen, sources.state);
+  json.end_array();
+}
+
+}  // namespace
 
 std::expected<FindingStatuses, http::Response> read_finding_statuses(const Query& query) {
   FindingStatuses wanted;
@@ -66,13 +116,15 @@ void write_mac(JsonWriter& json, std::string_view name, ipam::MacNumber mac) {
   else json.null(name);
 }
 
-void write_finding(JsonWriter& json, const Finding& finding, FindingStatus status) {
+void write_finding(JsonWriter& json, const Finding& finding, FindingStatus status,
+                   const DeviceSources& sources) {
   json.begin_object();
-  write_finding_fields(json, finding, status);
+  write_finding_fields(json, finding, status, sources);
   json.end_object();
 }
 
-void write_finding_fields(JsonWriter& json, const Finding& finding, FindingStatus status) {
+void write_finding_fields(JsonWriter& json, const Finding& finding, FindingStatus status,
+                          const DeviceSources& sources) {
   const std::optional<ipam::Observation>& seen = finding.observation;
   json.address("ip", finding.address);
   json.text("status", to_string(status));
@@ -96,6 +148,7 @@ void write_finding_fields(JsonWriter& json, const Finding& finding, FindingStatu
     json.text("released_on", ipam::date_text(seen->released_on));
   else
     json.null("released_on");
+  write_device(json, finding, sources);
 }
 
 std::vector<ipam::Address> addresses_with_findings(const ipam::StateMachine& state,

@@ -15,6 +15,7 @@
 
 namespace api {
 
+class MacVendors;
 using ipam::FindingStatus;
 using ipam::FindingStatuses;
 
@@ -52,9 +53,16 @@ FindingStatus status_of(const Finding& finding, ipam::Day newest);
 
 // Writes a MAC address as a field of an open JSON object. Writes null if `mac` is 0.
 void write_mac(JsonWriter& json, std::string_view name, ipam::MacNumber mac);
-void write_finding(JsonWriter& json, const Finding& finding, FindingStatus status);
+// What a response can tell about an observed device. `vendors` is null if the node has no lists.
+struct DeviceSources {
+  const ipam::StateMachine& state;
+  const MacVendors* vendors;
+};
+void write_finding(JsonWriter& json, const Finding& finding, FindingStatus status,
+                   const DeviceSources& sources);
 // Like write_finding(), but writes the fields into a JSON object that is already open.
-void write_finding_fields(JsonWriter& json, const Finding& finding, FindingStatus status);
+void write_finding_fields(JsonWriter& json, const Finding& finding, FindingStatus status,
+                          const DeviceSources& sources);
 
 // Returns the observed addresses in the range, up to the lowest `count_max`. If `has_unseen` is
 // true, the result also includes the first address of each allocation in the network.

@@ -9,6 +9,12 @@
 #include "transfer/export/dhcp_settings.hpp"
 
 namespace api {
+namespace {
+
+ipam::Family family_of_place(const ipam::Address& address) { return address.family; }
+ipam::Family family_of_place(const ipam::Prefix& prefix) { return prefix.base.family; }
+
+}  // namespace
 
 void withhold_unusable_values(ImportPlan& plan, const ipam::StateMachine& state,
                               const Caller& caller, bool updates, bool is_strict) {
@@ -22,15 +28,16 @@ void withhold_unusable_values(ImportPlan& plan, const ipam::StateMachine& state,
     const auto check = [&](auto& object, SettingScope scope, const auto& place, const auto& find) {
       std::erase_if(object.metadata, [&](const auto& entry) {
         const std::string& key = entry.first;
-        const std::string defect =
-            entry.second.empty() ? "" : metadata_defect(key, entry.second, scope);
+        const std::string defect = entry.second.empty() ? ""
+                                                        : metadata_defect(key, entry.second, scope,
+                                                                          family_of_place(place));
         if (defect.empty()) return false;
         const ipam::Vrf* const vrf = state.vrf(import_vrf_of(object.vrf));
         const ipam::Metadata stored =
             vrf != nullptr && caller.may_see(vrf->id) ? find(vrf->id) : ipam::Metadata();
         const std::string* const old = ipam::find_value(stored, key);
         if (!updates || old == nullptr || old->empty() ||
-            !metadata_defect(key, *old, scope).empty()) {
+            !metadata_defect(key, *old, scope, family_of_place(place)).empty()) {
           if (is_strict && !is_from_program && (old == nullptr || *old != entry.second))
             plan.warnings.push_back({row.position,
                                      fmt::format("metadata.{} of {} cannot be {:?}, because {}",

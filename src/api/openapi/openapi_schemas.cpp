@@ -39,7 +39,27 @@ const std::string observation_schema =
 "hostname":{"type":["string","null"]},"first_seen":{"type":["string","null"],"format":"date"},
 "last_seen":{"type":["string","null"],"format":"date"},"allocation_id":{"type":["string","null"]},
 "planned_mac":{"type":["string","null"]},"planned_hostname":{"type":["string","null"]},
-"released_on":{"type":["string","null"],"format":"date"}}})";
+"released_on":{"type":["string","null"],"format":"date"},
+"duid":{"description":"Only if the latest lease has a DUID","type":"string"},
+"vendor":{"description":"Absent if the node has no lists of vendors","type":["string","null"]},
+"mac_is_local":{"type":"boolean"},
+"same_mac":{"description":"Up to three other allocations of the VRF with this MAC address",
+"type":"array","items":{"type":"object","required":["id","ip","hostname"],"properties":{
+"id":{"type":"string"},"ip":{"type":"string"},"hostname":{"type":"string"}}}}}})";
+
+const std::string client_schema =
+    R"({"type":"object","required":["mac","duid","hostname","from","until"],"properties":{
+"mac":{"type":["string","null"]},"duid":{"type":["string","null"]},
+"hostname":{"type":["string","null"]},
+"from":{"description":"The first import that showed it","type":"string","format":"date-time"},
+"until":{"description":"It had left by this time. Null for the present client",
+"type":["string","null"],"format":"date-time"}}})";
+
+// These properties follow a list of clients.
+const std::string client_limit_properties = R"("more_clients":{"type":"boolean"},
+"clients_complete_from":{"description":"Only if the limit of rows has removed earlier clients",
+"type":"string","format":"date"},
+"clients_note":{"description":"What the list can lack","type":"string"})";
 
 // Returns a copy of an object schema with `properties` added. `names` lists those of the new
 // properties that are required.
@@ -53,6 +73,32 @@ std::string extended_schema(std::string schema, std::string_view names,
 const std::string expandable_allocation_schema =
     extended_schema(allocation_schema, "", R"("network":{"description":"Only with expand=network",
 "oneOf":[{"$ref":"#/components/schemas/Network"},{"type":"null"}]})");
+
+const std::string found_client_schema = extended_schema(
+    client_schema, R"("ip","vrf")", R"("ip":{"type":"string"},"vrf":{"type":"string"})");
+const std::string found_clients_schema = extended_schema(
+    R"({"type":"object","required":["clients"],"properties":{
+"clients":{"type":"array","items":{"$ref":"#/components/schemas/FoundClient"}}}})",
+    "", client_limit_properties);
+
+const std::string address_info_schema = extended_schema(
+    R"({"type":"object",
+"required":["ip","status","network","allocation","quarantine_ends_at","reservation","observation",
+"history"],
+"properties":{
+"ip":{"type":"string"},"status":{"type":"string",
+"enum":["unmanaged","unusable","allocated","quarantined","reserved","vacated","free"]},
+"network":{"oneOf":[{"$ref":"#/components/schemas/Network"},{"type":"null"}]},
+"allocation":{"oneOf":[{"$ref":"#/components/schemas/Allocation"},{"type":"null"}]},
+"twins":{"type":"array","items":{"$ref":"#/components/schemas/Allocation"}},
+"nat":{"type":"array","items":{"$ref":"#/components/schemas/NatEntry"}},
+"quarantine_ends_at":{"$ref":"#/components/schemas/TimeOrNull"},
+"vacated":{"oneOf":[{"$ref":"#/components/schemas/VacatedRange"},{"type":"null"}]},
+"reservation":{"oneOf":[{"$ref":"#/components/schemas/Reservation"},{"type":"null"}]},
+"observation":{"oneOf":[{"$ref":"#/components/schemas/Observation"},{"type":"null"}]},
+"history":{"type":"array","items":{"$ref":"#/components/schemas/Allocation"}},
+"clients":{"type":"array","items":{"$ref":"#/components/schemas/Client"}}}})",
+    "", client_limit_properties);
 
 const std::string observed_address_schema =
     extended_schema(observation_schema, R"("network_id","network","vrf")",
@@ -326,21 +372,16 @@ const SchemaText schemas[] = {
 "type":"array","items":{"type":"string"}},
 "suggest_ignore":{"description":"True if it is secret and left out, because nobody has mapped it",
 "type":"boolean"}}})"},
-    {"AddressInfo", R"({"type":"object",
-"required":["ip","status","network","allocation","quarantine_ends_at","reservation","observation",
-"history"],
-"properties":{
-"ip":{"type":"string"},"status":{"type":"string",
-"enum":["unmanaged","unusable","allocated","quarantined","reserved","vacated","free"]},
-"network":{"oneOf":[{"$ref":"#/components/schemas/Network"},{"type":"null"}]},
-"allocation":{"oneOf":[{"$ref":"#/components/schemas/Allocation"},{"type":"null"}]},
-"twins":{"type":"array","items":{"$ref":"#/components/schemas/Allocation"}},
-"nat":{"type":"array","items":{"$ref":"#/components/schemas/NatEntry"}},
-"quarantine_ends_at":{"$ref":"#/components/schemas/TimeOrNull"},
-"vacated":{"oneOf":[{"$ref":"#/components/schemas/VacatedRange"},{"type":"null"}]},
-"reservation":{"oneOf":[{"$ref":"#/components/schemas/Reservation"},{"type":"null"}]},
-"observation":{"oneOf":[{"$ref":"#/components/schemas/Observation"},{"type":"null"}]},
-"history":{"type":"array","items":{"$ref":"#/components/schemas/Allocation"}}}})"},
+    {"AddressInfo", address_info_schema},
+    {"Client", client_schema},
+    {"FoundClient", found_client_schema},
+    {"FoundClients", found_clients_schema},
+    {"DhcpOption", R"({"type":"object","required":["key","name","value","network_id","network",
+"problem"],"properties":{"key":{"type":"string"},
+"name":{"description":"The standard name of the option","type":["string","null"]},
+"value":{"type":"string"},"network_id":{"type":"string"},
+"network":{"description":"The network that has the key","type":"string"},
+"problem":{"description":"Why the key is ignored","type":["string","null"]}}})"},
     {"NatEntry", R"({"type":"object","required":["entry","status","outside_ip","outside_vrf",
 "protocol","outside_port","inside_ip","vrf","inside_port","allocation_id","hostname","owner"],
 "properties":{"entry":{"type":"string"},

@@ -78,7 +78,7 @@ constexpr FieldText fields[] = {
      R"({"type":"array","maxItems":65536,"items":{"type":"object","required":["ip"],)"
      R"("additionalProperties":false,"properties":{"ip":{"type":"string"},)"
      R"("mac":{"type":["string","null"]},"hostname":{"type":["string","null"]},)"
-     R"("partial":{"type":["boolean","null"]},)"
+     R"("partial":{"type":["boolean","null"]},"duid":{"type":["string","null"]},)"
      R"("evidence":{"type":["string","null"],"enum":["reply","cache","lease",null]},)"
      R"("seen_at":{"type":["string","null"],"format":"date-time"}}}})",
      "The hosts that were seen. Each has an ip, and optionally mac, hostname, seen_at, partial "
@@ -346,7 +346,7 @@ const FieldText parameters[] = {
      "Report the expected result without changing anything", "true"},
     {"format",
      R"({"type":"string","default":"json",)"
-     R"("enum":["json","csv","xlsx","hosts","zone","ansible","kea","dnsmasq","dhcpd"]})",
+     R"("enum":["json","csv","xlsx","hosts","zone","ansible","kea","kea6","dnsmasq","dhcpd"]})",
      "The file format", R"("json")"},
     {"encoding", R"({"type":"string"})",
      "The character encoding of a file that is not UTF-8, by any name that iconv knows",
@@ -578,7 +578,7 @@ const FieldText parameters[] = {
      "Return only results with this status. allocated, released and expired apply to "
      "allocations, and the other values apply to networks", ""},
     {"/export tag", R"({"type":"string"})",
-     "Export only objects with this tag. For kea, dnsmasq and dhcpd, it selects the networks, and "
+     "Export only objects with this tag. For the DHCP formats, it selects the networks, and "
      "the default is dhcp", R"("production")"},
     {"tag", R"({"type":"string"})", "Return only results with this tag", R"("production")"},
     {"vlan", R"({"type":"string"})", "Return only results with this VID", R"("120")"},
@@ -609,6 +609,11 @@ const FieldText parameters[] = {
      "existing changes", R"("2024-01-15T10:30:00Z")"},
     {"/history action", R"({"type":"string"})",
      "Return only changes with one of these comma-separated actions", R"("ip_allocated")"},
+    {"/observations/clients q", R"({"type":"string"})",
+     "A MAC address, a DUID, or a part of a hostname in any letter case", R"("laptop-17")"},
+    {"/observations/clients limit",
+     R"({"type":"integer","minimum":1,"maximum":1000,"default":100})",
+     "The maximum number of clients", "100"},
     {"/history q", R"({"type":"string"})",
      "Return only changes whose message contains this text, ignoring case", R"("CHG-1234")"},
     {"objects", R"({"type":"boolean","default":false})",

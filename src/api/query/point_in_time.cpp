@@ -7,6 +7,15 @@
 #include "api/core/text.hpp"
 
 namespace api {
+namespace {
+
+std::optional<ipam::TimeMs> end_of_date(const std::string& text) {
+  return ipam::parse_rfc3339(text + "T23:59:59.999Z");
+}
+
+}  // namespace
+
+bool is_date(const std::string& text) { return end_of_date(text).has_value(); }
 
 Refusable<std::optional<Moment>> read_moment(const Query& query) {
   const std::string* const text = query.find("at");
@@ -16,8 +25,7 @@ Refusable<std::optional<Moment>> read_moment(const Query& query) {
     return std::optional<Moment>(ipam::Revision(*revision));
   if (const auto time = parse_query_time(*text)) return std::optional<Moment>(*time);
   // A date means the end of that day, so that the result includes the changes of that day.
-  if (const auto time = ipam::parse_rfc3339(*text + "T23:59:59.999Z"))
-    return std::optional<Moment>(*time);
+  if (const auto time = end_of_date(*text)) return std::optional<Moment>(*time);
   return std::unexpected(
       problem(Problem::invalid_parameter,
               fmt::format("the at parameter must be a revision or a time such as "

@@ -14,6 +14,8 @@ namespace api {
 // The value of the parameter `at`.
 using Moment = std::variant<ipam::Revision, ipam::TimeMs>;
 Refusable<std::optional<Moment>> read_moment(const Query& query);
+// Returns whether a value of `at` is a date, for which read_moment() gives the end of that day.
+bool is_date(const std::string& text);
 
 struct PointInTime {
   ipam::Revision revision;

@@ -167,7 +167,7 @@ void finish_action(const Route& route, const Conditions& conditions, const http:
   set_idempotency_key(route, request, caller, body);
   // propose() adds these warnings, and a plain write would bypass it.
   if (auto* const write = std::get_if<Write>(&body);
-      write != nullptr && write->is_plain() && !metadata_warnings(write->command.body).empty())
+      write != nullptr && write->is_plain() && may_have_metadata_warnings(write->command.body))
     write->run = propose_and_render;
 }
 

@@ -22,6 +22,7 @@ ListRoutes address_routes, allocation_change_routes, allocation_creation_routes,
     observation_write_routes, openapi_routes, people_routes, reservation_routes, reshape_routes,
     search_routes, service_routes, subnet_routes, system_routes, token_routes, transaction_routes,
     undo_routes, vlan_group_routes, vlan_routes, vrf_routes, watch_routes;
+ListRoutes client_routes, dhcp_option_routes;
 ListRoutes address_list_routes, label_merge_routes, sample_plan_routes, table_workbook_routes,
     totals_routes, custom_field_routes, placement_routes, vacated_routes, nat_routes;
 
@@ -77,6 +78,8 @@ Routes all_native_routes() {
                                  observation_write_routes,
                                  observation_read_routes,
                                  vacated_routes,
+                                 client_routes,
+                                 dhcp_option_routes,
                                  nat_routes,
                                  address_list_routes,
                                  search_routes,

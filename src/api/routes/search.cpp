@@ -280,7 +280,8 @@ class Search {
     return is_paused;
   }
 
-  http::Response response(const ObservationSearch& observed, const ExactHosts& exact) {
+  http::Response response(const ObservationSearch& observed, const ExactHosts& exact,
+                          const View& view) {
     json_.end_array();
     write_exact(exact.found());
     if (cursor_.empty())
@@ -288,7 +289,7 @@ class Search {
     else
       json_.text("next_cursor", cursor_);
     write_sites();
-    observed.write(json_);
+    observed.write(json_, {view.state, view.vendors});
     json_.end_object();
     http::Response answer = json_response(200, std::move(body_));
     // Any text can be searched for, so an invalid filter is not refused.
@@ -503,7 +504,7 @@ Task<http::Response> read_search_results(Steps& steps, WantedSearch& wanted) {
   if (wanted.is_first_page && can_name_host && search.may_have_hosts())
     while (exact.advance()) co_await steps.yield();
   while (wanted.has_sites && search.find_sites()) co_await steps.yield();
-  co_return search.response(observed, exact);
+  co_return search.response(observed, exact, steps.view());
 }
 
 Body search(const Call& call) {

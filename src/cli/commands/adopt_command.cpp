@@ -56,6 +56,10 @@ boost::json::object adoption_of(const boost::json::object& seen, const std::stri
   if (const auto tags = arguments.get("tags")) body["tags"] = json_list(*tags);
   if (const auto pairs = arguments.get("metadata"))
     if (auto read = read_metadata(*pairs, false)) body["metadata"] = *std::move(read);
+  if (const std::string duid = text_of(seen, "duid"); !duid.empty()) {
+    if (!body.contains("metadata")) body["metadata"].emplace_object();
+    body["metadata"].as_object().emplace("duid", duid);
+  }
   return body;
 }
 

@@ -104,16 +104,18 @@ std::vector<Command> export_commands() {
       {{"export",
         "Export networks, allocations and VLANs. They are written to standard output.",
         {},
-        {{"format", 'f', "FORMAT",
+        {{"format",
+          'f',
+          "FORMAT",
           "output format: json (default), csv, xlsx (an Excel workbook), hosts (a hosts file), "
-          "zone (a DNS zone file), ansible (an inventory), or kea, dnsmasq or dhcpd (a file for "
-          "that DHCP server). The formats json, csv and xlsx can be imported again with 'ipam "
+          "zone (a DNS zone file), ansible (an inventory), or kea, kea6, dnsmasq or dhcpd (a file "
+          "for that DHCP server). The formats json, csv and xlsx can be imported again with 'ipam "
           "import'",
-          {"json", "csv", "xlsx", "hosts", "zone", "ansible", "kea", "dnsmasq", "dhcpd"}},
+          {"json", "csv", "xlsx", "hosts", "zone", "ansible", "kea", "kea6", "dnsmasq", "dhcpd"}},
          {"vrf", 0, "VRF", "export only this VRF"},
          {"tag", 0, "TAG",
-          "export only objects with this tag. For the DHCP formats (kea, dnsmasq and dhcpd), the "
-          "tag selects networks, and the default tag is 'dhcp'"},
+          "export only objects with this tag. For the DHCP formats (kea, kea6, dnsmasq and dhcpd), "
+          "the tag selects networks, and the default tag is 'dhcp'"},
          {"network", 0, "NETWORK", "export only this network, given by id or CIDR"},
          {"within", 0, "CIDR", "export only networks and allocations inside this CIDR"},
          {"site", 0, "NAME", "export only objects with this site"},

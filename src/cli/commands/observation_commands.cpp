@@ -111,6 +111,8 @@ std::vector<Column> observation_columns_for_people() {
           {.title = "Other MAC", .text = field("other_mac")},
           {.title = "Planned MAC", .text = planned_mac},
           secondary({.title = "Last seen", .text = field("last_seen")}),
+          secondary({.title = "Vendor", .text = vendor_text, .shrinks = true}),
+          secondary({.title = "Same MAC as", .text = same_mac_text, .shrinks = true}),
           secondary({.title = "Network", .text = field("network")}),
           secondary({.title = "First seen", .text = field("first_seen")}),
           secondary({.title = "Allocation", .text = field("allocation_id")})};
@@ -227,8 +229,7 @@ std::vector<Command> observation_commands() {
         "walk, an nmap scan or a DHCP lease file.",
         {{"FILE", "file to read, or - for standard input"}},
         import_options,
-        {"ip -s neigh | ipam observation import -",
-         "ipam observation import scan.xml --dry-run",
+        {"ip -s neigh | ipam observation import -", "ipam observation import scan.xml --dry-run",
          "ipam observation import /var/lib/misc/dnsmasq.leases --vrf lab"}},
        check_observation_import,
        observation_import},
@@ -258,7 +259,7 @@ std::vector<Command> observation_commands() {
        observation_list},
       {{"observation forget",
         "Forget the hosts discovered in an address range. ipam then stops skipping their addresses "
-        "when it allocates.",
+        "when it allocates. The former DHCP clients of the range are deleted too.",
         {{.name = "NETWORK",
           .help = "IP address, CIDR or network id whose discovered hosts ipam should forget. With "
                   "--vacated, it can also be a range such as 10.0.0.5-10.0.0.9",

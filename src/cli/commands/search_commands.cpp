@@ -5,11 +5,13 @@
 
 #include "base/try.hpp"
 #include "cli/commands.hpp"
+#include "cli/common/shown_time.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/piped/columns.hpp"
 #include "cli/piped/records.hpp"
 #include "cli/shared_options.hpp"
 #include "cli/support/address_argument.hpp"
+#include "cli/support/client_rows.hpp"
 #include "cli/support/host_card.hpp"
 #include "cli/support/lookup.hpp"
 #include "cli/support/records.hpp"
@@ -79,7 +81,8 @@ CommandResult address_show(Context& context) {
                {.json = *answer,
                 .csv = render_csv(piped::allocation_columns(), holders),
                 .piped = [&] { return piped::address(address, inferred_vrf, holders, others()); },
-                .for_people = [&] { return address_card(context, address, others()); }});
+                .for_people = [&] { return address_card(context, address, others()); },
+                .notes = [&] { note_limits_of_clients(context, address); }});
 }
 
 constexpr std::uint64_t search_limit_max = 1000;
@@ -151,6 +154,45 @@ std::string search_text(const std::vector<std::string>& words) {
   return text;
 }
 
+// Clients have no sites or tags, so a search with a filter finds none.
+boost::json::object clients_of_search(Context& context) {
+  const Arguments& arguments = context.arguments;
+  if (arguments.has("where") || arguments.has("cursor") || arguments.has("exact")) return {};
+  return find_clients(context, search_text(arguments.positionals()),
+                      arguments.get("limit").value_or("100"));
+}
+
+// A present client gets no row if its observation has one.
+void add_client_rows(Context& context, const boost::json::value& found, boost::json::array& rows) {
+  const boost::json::object response = clients_of_search(context);
+  std::set<std::pair<std::string, std::string>> observed;
+  for (const auto& seen : client::elements_of(client::member(found, "observations")))
+    observed.emplace(text_of(seen, "vrf"), text_of(seen, "ip"));
+  const std::size_t count = rows.size();
+  for (const auto& stay : client::objects_of(client::member(response, "clients"))) {
+    const std::string vrf = text_of(stay, "vrf");
+    if (text_of(stay, "until").empty() && observed.contains({vrf, text_of(stay, "ip")})) continue;
+    boost::json::object row = row_of({{"type", "client"}, {"client", stay}});
+    row["description"] =
+        client_text(stay.get_object()) + (vrf == "default" ? "" : " in VRF " + vrf);
+    const std::string until = text_of(stay, "until");
+    row["identifier"] = text_of(stay, text_of(stay, "mac").empty() ? "duid" : "mac");
+    row["stay"] = until.empty() ? "seen today" : "left by " + shown_time(until);
+    rows.emplace_back(std::move(row));
+  }
+  if (rows.size() > count || response.contains("clients_complete_from"))
+    note_limits_of_clients(context, response);
+}
+
+std::string with_found_clients(Context& context, const std::string& answer) {
+  if (!context.arguments.has("broad")) return answer;
+  const boost::json::object response = clients_of_search(context);
+  if (!response.contains("clients_note")) return answer;
+  boost::json::object all = client::object_of(client::parse_or_null(answer));
+  all.insert(response.begin(), response.end());
+  return boost::json::serialize(all);
+}
+
 std::set<std::string> ids_found_in(const boost::json::value& found) {
   std::set<std::string> ids;
   for (const auto& site : client::elements_of(client::member(found, "sites")))
@@ -206,7 +248,9 @@ boost::json::array found_rows(Context& context, const boost::json::value& found,
     rows.push_back(row_of({{"type", "site"}, {"site", site}}));
   for (const auto& result : client::objects_of(client::member(found, "results")))
     rows.push_back(row_of(result.get_object()));
-  if (with_observed) add_observed_rows(context, found, rows);
+  if (!with_observed) return rows;
+  add_observed_rows(context, found, rows);
+  add_client_rows(context, found, rows);
   return rows;
 }
 
@@ -248,9 +292,11 @@ ListLayout search_layout() {
   };
   // An object without a name is known by its description.
   const auto name = [description](const boost::json::object& row) {
-    return text_of(row, "name").empty() ? description(row) : text_of(row, "name");
+    const bool is_named = !text_of(row, "name").empty() || row.contains("identifier");
+    return is_named ? text_of(row, "name") : description(row);
   };
   const auto details = [description](const boost::json::object& row) {
+    if (row.contains("identifier")) return text_of(row, "identifier");
     return text_of(row, "name").empty() ? "" : description(row);
   };
   ListLayout layout{piped::search_columns()};
@@ -266,6 +312,7 @@ ListLayout search_layout() {
       secondary({.title = "Description", .text = details, .shrinks = true}),
       secondary({.title = "Tags", .text = field("tags"), .shrinks = true}),
       {.title = "Match", .text = field("match")},
+      {.title = "Lease", .text = field("stay")},
       {.title = "ID", .text = field("id")}};
   return layout;
 }
@@ -293,7 +340,7 @@ CommandResult search(Context& context) {
   const Arguments& arguments = context.arguments;
   const auto json = [&]() -> ResponseBody {
     TRY(const auto answer, search_for_program(context, query, /*is_csv=*/false));
-    return unarranged_json(arguments, answer);
+    return unarranged_json(arguments, with_found_clients(context, answer));
   };
   const auto csv = [&]() -> std::expected<Content, CommandError> {
     TRY(const auto answer, search_for_program(context, query, /*is_csv=*/true));
@@ -313,30 +360,32 @@ std::vector<Command> search_commands() {
   return {
       {{"search",
         "Find VLANs, networks, reservations and allocations. Search by address, CIDR, id or text. "
-        "A hostname or a MAC address also finds discovered hosts.",
+        "A hostname or a MAC address also finds discovered hosts and former DHCP clients.",
         {{"WHAT",
           "what to find: IP addresses, a CIDR, an id such as alloc-7, words, or filters such as "
-          "site=London. If you give several words or filters, all of them must match", true, true}},
+          "site=London. If you give several words or filters, all of them must match",
+          true, true}},
         {where_option("find only objects"),
          {"broad", 0, "",
           "match more loosely, as table output does by default. Filters such as site=london ignore "
           "letter case, and you can exclude results with KEY!=VALUE. The results also include "
           "objects whose text mentions the address you search for, and VLANs that ipam created "
           "automatically"},
-         {"exact", 0, "", "turn off the looser matching (--broad) that table output uses by "
-                          "default. For example, site=london then does not match London"},
+         {"exact", 0, "",
+          "turn off the looser matching (--broad) that table output uses by "
+          "default. For example, site=london then does not match London"},
          {"limit", 0, "N", "maximum number of results (default 100)"},
          {"cursor", 0, "CURSOR",
           "show the next page of results; give the cursor value that the previous search printed"}},
-        {"ipam search web-01", "ipam search 10.0.0.5 --output json",
-         "ipam search VLAN 120", "ipam search printer --where site=London"}},
+        {"ipam search web-01", "ipam search 10.0.0.5 --output json", "ipam search VLAN 120",
+         "ipam search printer --where site=London"}},
        check_search,
        search},
       {{"address show",
-        "Show the current and past allocations of an address. A discovered host is shown too.",
+        "Show the current and past allocations of an address. A discovered host and the DHCP "
+        "clients of the last 90 days are shown too.",
         {{"IP", "the address to look up"}},
-        {{"vrf", 0, "VRF", "VRF of the address; needed only if several VRFs have it"},
-         at_option()},
+        {{"vrf", 0, "VRF", "VRF of the address; needed only if several VRFs have it"}, at_option()},
         {"ipam address show 192.168.1.1", "ipam address show 2001:db8::1 --output json"}},
        nullptr,
        address_show},

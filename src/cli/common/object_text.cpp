@@ -88,6 +88,33 @@ std::string sighting_text(const boost::json::object& observation) {
   return text;
 }
 
+// A node without lists of vendors omits the member.
+std::string vendor_text(const boost::json::object& observation) {
+  const std::string vendor = text_of(observation, "vendor");
+  const bool is_private = vendor.empty() && observation.contains("vendor") &&
+                          client::member(observation, "mac_is_local") == true;
+  return is_private ? "private (random or virtual)" : vendor;
+}
+
+std::string same_mac_text(const boost::json::object& observation) {
+  std::string text;
+  for (const auto& host : client::elements_of(client::member(observation, "same_mac"))) {
+    text += (text.empty() ? "" : ", ") + text_of(host, "ip");
+    if (const std::string name = text_of(host, "hostname"); !name.empty())
+      text += " (" + name + ')';
+  }
+  return text;
+}
+
+std::string client_text(const boost::json::object& stay) {
+  std::string text;
+  for (const char* const key : {"mac", "duid"})
+    if (const std::string value = text_of(stay, key); !value.empty()) text += value + ' ';
+  const std::string until = text_of(stay, "until");
+  return fmt::format("{}from {}, {}", text, text_of(stay, "from"),
+                     until.empty() ? "seen today" : "left by " + until);
+}
+
 std::string changed_tenant(const boost::json::object& item) {
   const char* const side = client::member(item, "after").is_null() ? "before" : "after";
   for (const char* const key : {side, "network"}) {

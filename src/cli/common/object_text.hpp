@@ -44,6 +44,11 @@ std::string observation_status(const boost::json::object& observation);
 std::string address_status(const boost::json::object& address);
 // Returns a text such as "unknown, last seen 2026-03-02 with 02:00:00:00:00:20".
 std::string sighting_text(const boost::json::object& observation);
+// These two describe the device of an observation.
+std::string vendor_text(const boost::json::object& observation);
+std::string same_mac_text(const boost::json::object& observation);
+// Returns the identifiers and the times of a DHCP client.
+std::string client_text(const boost::json::object& stay);
 
 // Returns the tenant of the changed object, or else that of its network.
 std::string changed_tenant(const boost::json::object& item);

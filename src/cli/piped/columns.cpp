@@ -492,9 +492,12 @@ std::vector<Column> observation_columns(bool with_networks) {
       {.title = "First seen", .text = field("first_seen")},
       {.title = "Last seen", .text = field("last_seen")},
       {.title = "Allocation", .text = field("allocation_id"), .hidden_if_empty = true}};
-  if (!with_networks) return columns;
-  columns.push_back({.title = "Network", .text = field("network")});
-  columns.push_back({.title = "VRF", .text = field("vrf")});
+  if (with_networks) {
+    columns.push_back({.title = "Network", .text = field("network")});
+    columns.push_back({.title = "VRF", .text = field("vrf")});
+  }
+  columns.push_back({.title = "Vendor", .text = vendor_text, .hidden_if_empty = true});
+  columns.push_back({.title = "Same MAC as", .text = same_mac_text, .hidden_if_empty = true});
   return columns;
 }
 

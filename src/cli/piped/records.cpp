@@ -79,7 +79,14 @@ std::string address(const boost::json::object& address, const std::string& infer
     text += line("Observation", sighting_text(*seen)) +
             line("Observed hostname", text_of(*seen, "hostname"));
   if (!holders.empty()) text += render_table(allocation_columns(), holders);
-  return text + line("Other addresses of this host", others);
+  const boost::json::object seen = client::object_of(client::member(address, "observation"));
+  text += line("Other addresses of this host", others) + line("Vendor", vendor_text(seen)) +
+          line("Same MAC as", same_mac_text(seen));
+  for (const boost::json::value& stay : client::objects_of(client::member(address, "clients"))) {
+    const std::string name = text_of(stay, "hostname");
+    text += line("Client", (name.empty() ? "" : name + ' ') + client_text(stay.get_object()));
+  }
+  return text;
 }
 
 std::string network(const boost::json::object& network) {

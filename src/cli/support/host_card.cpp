@@ -10,6 +10,7 @@
 
 #include "cli/common/object_text.hpp"
 #include "cli/common/shown_time.hpp"
+#include "cli/support/client_rows.hpp"
 #include "cli/support/lookup.hpp"
 #include "cli/support/nat_columns.hpp"
 #include "cli/support/object_facts.hpp"
@@ -122,6 +123,9 @@ void add_sighting(Card& card, const KnownAddress& known) {
                            " "));
   if (known.host.empty() && first_day != day)
     card.fact("First seen", text_of(known.seen, "first_seen"));
+  card.fact("Vendor", vendor_text(known.seen));
+  // The other addresses of a host with this MAC address have their own line.
+  if (text_of(known.seen, "mac") != planned) card.fact("Same MAC as", same_mac_text(known.seen));
 }
 
 // Adds the network and its place. `has_settings` adds what people type into a host.
@@ -292,6 +296,8 @@ Card address_card(Context& context, const boost::json::object& address, const st
                                                    {{"Other addresses", others}});
   card.table("Previous allocations:", earlier_holder_columns(),
              client::elements_of(client::member(address, "history")));
+  card.table("DHCP clients:", client_columns_for_people(),
+             client::elements_of(client::member(address, "clients")));
   return card;
 }
 

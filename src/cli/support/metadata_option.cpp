@@ -14,6 +14,11 @@ constexpr std::string_view metadata_comma_advice =
 // Returns true if `item` is a further element of the list in `pair`. In an edit, a name after
 // dns.aliases is a key to remove.
 bool continues_list(std::string_view pair, std::string_view item, bool removes) {
+  if (pair.starts_with("dhcp.option.") && pair.contains('=')) {
+    const std::string_view value = pair.substr(pair.find('=') + 1);
+    const bool is_open_text = value.starts_with('\'') && !value.substr(1).ends_with('\'');
+    return is_open_text || (!item.contains('=') && !item.starts_with("dhcp."));
+  }
   if (item.contains('=')) return false;
   if (pair.starts_with("dns.aliases=")) return !removes;
   return (pair.starts_with("dhcp.dns=") || pair.starts_with("dhcp.ntp=")) &&

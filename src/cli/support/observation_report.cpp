@@ -32,6 +32,7 @@ boost::json::object report_entry(const transfer::SeenHost& host) {
   boost::json::object entry;
   entry["ip"] = ipam::to_string(host.ip);
   if (!host.mac.empty()) entry["mac"] = host.mac;
+  if (!host.duid.empty()) entry["duid"] = host.duid;
   if (!host.hostname.empty() && host.hostname.size() <= report_hostname_bytes_max)
     entry["hostname"] = host.hostname;
   if (host.seen_at) entry["seen_at"] = ipam::to_rfc3339(*host.seen_at);
@@ -46,6 +47,7 @@ std::size_t report_entry_bytes(const transfer::SeenHost& host) {
   std::size_t bytes = sizeof R"({"ip":"","evidence":"reply"})";
   bytes += host.ip.family == ipam::Family::ipv4 ? 15U : 39U;
   if (!host.mac.empty()) bytes += sizeof R"("mac":"")" + host.mac.size();
+  if (!host.duid.empty()) bytes += sizeof R"("duid":"")" + host.duid.size();
   if (!host.hostname.empty())
     bytes += sizeof R"("hostname":"")" + std::min(host.hostname.size(), report_hostname_bytes_max);
   if (host.seen_at) bytes += sizeof R"("seen_at":"2030-01-31T12:00:00.000Z")";
@@ -98,8 +100,14 @@ boost::json::object report_body(const Arguments& arguments, const HostReport& re
 
 CommandResult send_report(Context& context, const HostReport& report, SeenHosts hosts,
                           ReportTotals& totals) {
-  TRY(const auto body,
-      context.client.post("/observations", report_body(context.arguments, report, hosts)));
+  boost::json::object request = report_body(context.arguments, report, hosts);
+  auto posted = context.client.post("/observations", request);
+  // During a rolling upgrade, a node of the previous release does not know DUIDs.
+  if (!posted && posted.error().reason == "UNKNOWN_FIELD") {
+    for (boost::json::value& entry : request["hosts"].as_array()) entry.as_object().erase("duid");
+    posted = context.client.post("/observations", request);
+  }
+  TRY(const auto body, std::move(posted));
   TRY(const auto response, context.client.object(body));
   totals.recorded += reported_count(response, "recorded");
   totals.unchanged += reported_count(response, "unchanged");

@@ -236,6 +236,8 @@ class AddressPlan {
   Quarantine remove_quarantine(NetworkId id, U128 first);
   // The lowest of the network that has an address of [first, last]. O(log n).
   const Quarantine* first_quarantine_in(NetworkId id, U128 first, U128 last) const;
+  // Does the same in all networks of a VRF. It takes a step for each network that it passes.
+  const Quarantine* first_quarantine_over(VrfId vrf, const AddressRange& range) const;
 
   // What the owner gave back last in the network; nullptr: nothing, or it is forgotten.
   const LastHeld* last_held(NetworkId id, const std::string& owner) const;

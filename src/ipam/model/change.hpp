@@ -10,6 +10,7 @@
 
 #include "base/large_variant.hpp"
 #include "ipam/model/access/grant.hpp"
+#include "ipam/model/addresses/client_stay.hpp"
 #include "ipam/model/addresses/departure.hpp"
 #include "ipam/model/addresses/observation.hpp"
 #include "ipam/model/addresses/pool_use.hpp"
@@ -177,6 +178,25 @@ struct ObservationsDeleted {
   static void fields(auto& it, auto visit) { visit(it.vrf, it.first, it.last); }
   friend bool operator==(const ObservationsDeleted&, const ObservationsDeleted&) = default;
 };
+// Only state.db keeps former clients. VrfDeleted deletes those of its VRF without a further change.
+struct FormerClientPut {
+  ClientStay stay;
+  static void fields(auto& it, auto visit) { visit(it.stay); }
+  friend bool operator==(const FormerClientPut&, const FormerClientPut&) = default;
+};
+struct FormerClientsDeleted {
+  VrfId vrf;
+  Address first;
+  Address last;
+  static void fields(auto& it, auto visit) { visit(it.vrf, it.first, it.last); }
+  friend bool operator==(const FormerClientsDeleted&, const FormerClientsDeleted&) = default;
+};
+// Deletes the former clients that had left by this time.
+struct FormerClientsAged {
+  TimeMs left_by = 0;
+  static void fields(auto& it, auto visit) { visit(it.left_by); }
+  friend bool operator==(const FormerClientsAged&, const FormerClientsAged&) = default;
+};
 struct DeparturePut {
   Departure departure;
   static void fields(auto& it, auto visit) { visit(it.departure); }
@@ -232,7 +252,8 @@ using Change = base::LargeVariant<std::variant<
     ThresholdCrossed, ReservationPut, ReservationDeleted, TokenPut, TokenRevoked, VlanPut,
     VlanDeleted, LabelPut, LabelDeleted, ObservationPut, ObservationsDeleted, KeyStored, KeyRemoved,
     ClockOffsetPut, GrantPut, GrantDeleted, RecordPut<CustomField>, RecordDeleted<CustomField>,
-    DeparturePut, DepartureForgotten, PoolUsePut, VacatedPut, VacatedEnded>>;
+    DeparturePut, DepartureForgotten, PoolUsePut, VacatedPut, VacatedEnded, FormerClientPut,
+    FormerClientsDeleted, FormerClientsAged>>;
 
 // Those of one entry, on their way to who reads them, on threads of their own: nobody changes them.
 using SharedChanges = std::shared_ptr<const std::vector<Change>>;

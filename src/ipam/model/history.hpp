@@ -15,6 +15,7 @@
 
 #include "base/unicode.hpp"
 #include "base/large_variant.hpp"
+#include "ipam/model/addresses/client_stay.hpp"
 #include "ipam/model/catalog/label.hpp"
 #include "ipam/model/catalog/vlan.hpp"
 #include "ipam/model/model.hpp"
@@ -234,12 +235,13 @@ struct EncodedOutcome {
 };
 
 // Both variants also have an AtQuery or a PieceAt for every kind of record.
-using HistoryQuery = base::LargeVariant<PlanKinds::Variant<
-    AtQuery, AuditQuery, AllocationQuery, VerifyQuery, AddressQuery, RevisionQuery, SupersededQuery,
-    ChangesQuery, HostsQuery, HostCountsQuery, OutcomeQuery>>;
+using HistoryQuery = base::LargeVariant<
+    PlanKinds::Variant<AtQuery, AuditQuery, AllocationQuery, VerifyQuery, AddressQuery,
+                       RevisionQuery, SupersededQuery, ChangesQuery, HostsQuery, HostCountsQuery,
+                       OutcomeQuery, FormerClientsQuery, ClientSearchQuery>>;
 // AllocationQuery gives a list of none or one.
 using HistoryAnswer = base::LargeVariant<PlanKinds::Variant<
     PieceAt, std::vector<AuditEntry>, std::vector<Allocation>, Verification, KnownRevision,
-    std::vector<ObjectId>, ObjectChanges, HostCountsAt, EncodedOutcome>>;
+    std::vector<ObjectId>, ObjectChanges, HostCountsAt, EncodedOutcome, FoundClients>>;
 
 }  // namespace ipam

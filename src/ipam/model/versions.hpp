@@ -221,6 +221,9 @@ struct Rules {
   bool nat_is_checked = version >= 14;          // See rules/addresses/nat_rules.hpp.
   bool has_twins = version >= 14;               // See rules/addresses/twins.hpp.
   bool moves_check_offsets = version >= 14;     // See rules/addresses/computed_moves.hpp.
+  bool clients_are_remembered = version >= 14;  // See rules/addresses/former_clients.hpp.
+  // Earlier nodes leave dhcp.option.CODE out of an export, and all nodes must write the same file.
+  bool exports_have_options = version >= 14;
 };
 
 // No rule holds in version 0, and all of them hold in a version after the latest.

@@ -114,7 +114,9 @@ struct Decision {
   // Replaces an active allocation and gives it the current revision.
   void put_allocation(Allocation& allocation);
 
-  // Deletes the observations in the range and returns their number.
+  // Deletes the observations in the range, and keeps their DHCP clients as former ones.
+  void end_observations(VrfId vrf, const Address& first, const Address& last);
+  // Deletes them together with their clients, and returns their number.
   std::size_t delete_observations(VrfId vrf, const Address& first, const Address& last);
 
   // As a command of its own would: also told and audited.

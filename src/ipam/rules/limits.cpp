@@ -6,6 +6,7 @@
 #include <bit>
 
 #include "base/try.hpp"
+#include "ipam/model/addresses/duid.hpp"
 #include "ipam/model/catalog/field_values.hpp"
 #include "ipam/model/records/kinds.hpp"
 #include "ipam/model/versions.hpp"
@@ -348,6 +349,8 @@ struct BodyCheck {
       if (std::max(sighting.mac, sighting.rival) > mac_number_max)
         return std::unexpected(invalid("a MAC address has more than 48 bits"));
       TRY_VOID(check_text("hostname", sighting.hostname, hostname_bytes_max));
+      if (!sighting.duid.empty() && parse_duid(sighting.duid) != sighting.duid)
+        return std::unexpected(invalid("a DUID is not valid"));
     }
     return check_vrf(command.vrf);
   }

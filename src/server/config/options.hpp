@@ -88,6 +88,7 @@ struct ServerOptions {
   std::uint32_t idempotency_keys = ipam::idempotency_keys_default;
   std::uint32_t history_days = 400;  // a year and a month, to compare with; 0: for ever
   std::uint32_t audit_days = 0;      // 0 keeps all audit entries.
+  std::string mac_vendors = "/var/lib/ieee-data";
   http::Limits http;
   // Off by default: only the operator knows how fast an honest client may be.
   std::uint32_t requests_per_second = 0;  // of each token or address; 0: as many as they like

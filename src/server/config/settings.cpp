@@ -456,6 +456,10 @@ std::vector<Setting> make_settings() {
        .kind = number(&ServerOptions::audit_days, 0, history_days_max),
        .help = "days of audit entries to keep; 0 keeps everything",
        .must_match = true},
+      {.option = "mac-vendors", .value_name = "DIR", .variable = "IPAM_MAC_VENDORS",
+       .kind = file(&ServerOptions::mac_vendors),
+       .help = "directory with the IEEE's files oui.csv, mam.csv, oui36.csv and iab.csv, from "
+               "which ipam shows the vendors of discovered devices"},
       {.option = "connections-max", .value_name = "N", .variable = "IPAM_CONNECTIONS_MAX",
        .kind = http_limit(&http::Limits::connections_max, 1, connections_max),
        .help = "maximum number of HTTP connections; at the limit, the connection that has been "

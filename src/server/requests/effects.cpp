@@ -76,7 +76,8 @@ class Executor::Effects {
     try {
       return runner().next({replica().state_machine(), ipam::Revision(replica().applied().value()),
                             ipam::Revision(replica().plan_changed().value()), executor_.past_plans_,
-                            reply().client().name(), replica().deciding_version()});
+                            reply().client().name(), replica().deciding_version(),
+                            executor_.vendors_.get()});
     } catch (const std::exception& error) {  // For example, rows of state.db contradict each other.
       return runner().end(api::problem_for_status(500, error.what()));
     }

@@ -42,6 +42,10 @@ class Executor {
         verifiers_timer_(io),
         backups_(replica.store(), replica.store_waits(), std::move(on_backup_ended)) {}
 
+  void use_vendors(std::shared_ptr<const api::MacVendors> vendors) {
+    vendors_ = std::move(vendors);
+  }
+
   using Done = std::move_only_function<void(http::Response&&)>;
   // `done` is called once, on the io thread, never from within this call.
   // All steps but the first wait for a turn of `client`; `body_bytes` are those of its request.
@@ -147,6 +151,7 @@ class Executor {
   NodeMetrics& metrics_;
   StatusReporter& status_;
   api::PastPlans past_plans_;
+  std::shared_ptr<const api::MacVendors> vendors_;
   asio::steady_timer past_plans_timer_;
   std::map<const api::Runner*, http::Client> verifiers_;  // These clients wait for a VerifyQuery.
   asio::steady_timer verifiers_timer_;

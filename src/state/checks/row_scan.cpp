@@ -10,6 +10,7 @@
 
 #include "ipam/model/audit_chain.hpp"
 #include "state/history/versions.hpp"
+#include "state/tables/client_rows.hpp"
 #include "state/tables/discovery_rows.hpp"
 #include "state/tables/end_rows.hpp"
 #include "state/tables/grant_rows.hpp"
@@ -43,6 +44,8 @@ constexpr auto value_checks = std::to_array<std::pair<std::string_view, RowCheck
     {"reservations", check_by_reading<read_reservation>},
     {"old_reservations", check_by_reading<Versions<ipam::Reservation>::read>},
     {"observations", check_by_reading<read_observation>},
+    {"observation_clients", check_by_reading<read_latest_client>},
+    {"former_clients", check_by_reading<read_former_client>},
     {"departures", check_by_reading<read_departure>},
     {"pool_uses", check_by_reading<read_pool_use>},
     {"vacated_ranges", check_by_reading<read_vacated>},
@@ -78,7 +81,8 @@ std::size_t reported_count(std::string_view table, const Row& row) {
   if (table == "partial_observations" || table == "observation_evidence" || table == "departures" ||
       table == "pool_uses" || table == "former_terms" || table == "ended_ranges" ||
       table == "host_counts" || table == "token_accounts" || table == "unknown_groups" ||
-      table == "directory_meta" || table == "history_partitions" || table == "whole_peaks")
+      table == "directory_meta" || table == "history_partitions" || table == "whole_peaks" ||
+      table == "observation_clients" || table == "client_meta")
     return 0;
   if (table == "vlans") return read_record<ipam::Vlan>(row).is_implicit ? 0 : 1;
   if (table == "labels") return read_record<ipam::Label>(row).is_implicit ? 0 : 1;

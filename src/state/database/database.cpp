@@ -198,6 +198,7 @@ void Database::prepare_statements() {
   if (format() >= format_with_observations) observations_.emplace(connection_);
   if (format() >= format_with_evidence) discovery_.emplace(connection_, format());
   if (format() >= format_with_vacated) vacated_.emplace(connection_);
+  if (format() >= format_with_clients && !clients_) clients_.emplace(connection_);
   if (format() >= format_with_keys) keys_.emplace(connection_);
   if (format() >= format_with_audit_tables && !audit_) audit_.emplace(connection_, partitions_);
   if (format() >= format_with_grants && !grants_) grants_.emplace(connection_);
@@ -273,6 +274,10 @@ ipam::HistoryAnswer Database::query(const ipam::HistoryQuery& query) {
   if (const auto* retry = std::get_if<ipam::OutcomeQuery>(&query))
     return keys_.value().outcome_of(retry->revision);
   if (const auto* held = std::get_if<ipam::AddressQuery>(&query)) return holders_of(*held);
+  if (const auto* former = std::get_if<ipam::FormerClientsQuery>(&query))
+    return clients_ ? clients_->query(*former) : ipam::FoundClients();
+  if (const auto* search = std::get_if<ipam::ClientSearchQuery>(&query))
+    return clients_ ? clients_->query(*search) : ipam::FoundClients{.next = {.is_done = true}};
   if (const auto* hosts = std::get_if<ipam::HostsQuery>(&query)) {
     ipam::PieceAt<ipam::Allocation> found = past_hosts_.query(*hosts);
     found.oldest = oldest_known_;
@@ -464,6 +469,7 @@ void Database::write(const ipam::Change& change, std::uint64_t revision) {
                    delete_vrf_.run(deleted.id.value());
                    if (observations_) observations_->erase(deleted.id);
                    if (vacated_) vacated_->erase(deleted.id);
+                   if (clients_) clients_->erase(deleted.id);
                  },
                  [&](const ipam::NetworkPut& put_) {
                    new_networks_.flush_around(put_.network.id.value());
@@ -523,6 +529,13 @@ void Database::write(const ipam::Change& change, std::uint64_t revision) {
                    observations_.value().write(put_.observation);
                  },
                  [&](const ipam::ObservationsDeleted& gone) { observations_.value().erase(gone); },
+                 [&](const ipam::FormerClientPut& put_) { clients_.value().write(put_.stay); },
+                 [&](const ipam::FormerClientsDeleted& gone) {
+                   if (clients_) clients_->erase(gone);
+                 },
+                 [&](const ipam::FormerClientsAged& aged) {
+                   if (clients_) clients_->erase(aged);
+                 },
                  [&](const ipam::DeparturePut& put_) {
                    discovery_.value().write(put_.departure);
                    count_rows(RowCounts::Table::departures, 1);

@@ -25,6 +25,7 @@
 #include "state/history/partitions.hpp"
 #include "state/history/past_hosts.hpp"
 #include "state/history/versions.hpp"
+#include "state/tables/client_rows.hpp"
 #include "state/tables/discovery_rows.hpp"
 #include "state/tables/end_rows.hpp"
 #include "state/tables/grant_rows.hpp"
@@ -146,6 +147,7 @@ class Database {
   std::optional<CatalogTables> catalog_;  // from format 9 on
   std::optional<DiscoveryRows> discovery_;
   std::optional<VacatedRows> vacated_;  // from format 22 on
+  std::optional<ClientRows> clients_;  // from format 23 on
   std::optional<ObservationRows> observations_;  // from format 10 on
   std::optional<KeyRows> keys_;  // from format 11 on
   std::optional<AuditTables> audit_;  // from format 12 on

@@ -56,12 +56,25 @@ void load_observations(sqlite::Connection& connection, std::int32_t format,
   const bool has_evidence = format >= format_with_evidence;
   if (has_partial) join("partial_observations", 3);
   if (has_evidence) join("observation_evidence", 4);
+  // Each client is verified here too, because a damaged key would hide it from its observation.
+  std::optional<sqlite::Statement> client;
+  if (format >= format_with_clients)
+    for (sqlite::Statement all = connection.prepare("SELECT * FROM observation_clients");
+         all.step();) {
+      check_row("observation_clients", all, 7);
+      if (!client)
+        client =
+            connection.prepare("SELECT * FROM observation_clients WHERE vrf_id=? AND sort_key=?");
+    }
   sqlite::Statement rows = connection.prepare(fmt::format(
       "SELECT observations.*, {}, {} FROM observations{}",
       has_evidence ? "evidence, released_on" : "0, 0", has_partial ? "partial_days" : "0", joins));
   while (rows.step()) {
     const Row row(rows);
     ipam::Observation observation = read_observation(row);
+    if (client)
+      for (client->start(row.number(0), sqlite::Blob{row.blob(1)}); client->step();)
+        observation.client = read_latest_client(*client).client;
     observation.evidence = static_cast<ipam::EvidenceSet>(row.number(row.columns() - 3));
     observation.released_on = static_cast<ipam::Day>(row.number(row.columns() - 2));
     observation.partial_days = static_cast<ipam::Day>(row.number(row.columns() - 1));
@@ -95,6 +108,7 @@ std::expected<Loaded, std::string> Database::load() {
       if constexpr (!std::is_same_v<Record, ipam::Label>) load_records.operator()<Record>();
     });
     if (observations_) load_observations(connection_, format(), machine);
+    if (clients_ && !clients_->is_empty()) machine.note_former_clients();
     if (vacated_) {
       sqlite::Statement ranges = connection_.prepare("SELECT * FROM vacated_ranges");
       while (ranges.step()) machine.load_vacated(read_vacated(ranges));

@@ -187,11 +187,25 @@ constexpr std::array<Migration, 15> migration_table = {{
                               crc INTEGER NOT NULL, PRIMARY KEY(vrf_id, ip)) WITHOUT ROWID;
   INSERT INTO row_counts
     VALUES('vacated_ranges', 0, row_checksum('row_counts', 'vacated_ranges', 0));)"},
-    // Format 23 adds the counts that the peaks in `pool_uses` had before their pools shrank.
+    // Format 23 adds the counts that the peaks in `pool_uses` had before their pools shrank, and
+    // the latest and former DHCP clients (observation_rows.hpp, client_rows.hpp).
     {14, R"(
   CREATE TABLE whole_peaks(network_id INTEGER PRIMARY KEY, peak INTEGER NOT NULL,
                            earlier_peak INTEGER NOT NULL, crc INTEGER NOT NULL);
-  INSERT INTO row_counts VALUES('whole_peaks', 0, row_checksum('row_counts', 'whole_peaks', 0));)"},
+  CREATE TABLE observation_clients(vrf_id INTEGER NOT NULL, sort_key BLOB NOT NULL,
+                                   hostname TEXT NOT NULL, mac TEXT, duid TEXT NOT NULL,
+                                   since INTEGER NOT NULL, last_day INTEGER NOT NULL,
+                                   crc INTEGER NOT NULL,
+                                   PRIMARY KEY(vrf_id, sort_key)) WITHOUT ROWID;
+  CREATE TABLE former_clients(id INTEGER PRIMARY KEY, vrf_id INTEGER NOT NULL,
+                              sort_key BLOB NOT NULL, hostname TEXT NOT NULL, mac TEXT,
+                              duid TEXT NOT NULL, since INTEGER NOT NULL, until INTEGER NOT NULL,
+                              crc INTEGER NOT NULL);
+  CREATE INDEX former_clients_by_address ON former_clients(vrf_id, sort_key);
+  CREATE TABLE client_meta(id INTEGER PRIMARY KEY CHECK(id = 1), complete_from INTEGER NOT NULL,
+                           crc INTEGER NOT NULL);
+  INSERT INTO row_counts SELECT column1, 0, row_checksum('row_counts', column1, 0)
+    FROM (VALUES ('whole_peaks'), ('observation_clients'));)"},
 }};
 
 // The highest command version whose released binaries can open only format_first.

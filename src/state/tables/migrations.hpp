@@ -29,6 +29,7 @@ inline constexpr std::int32_t format_with_directory = 20;     // directory_rows.
 inline constexpr std::int32_t format_with_ends = 21;          // end_rows.hpp, partitions.hpp
 inline constexpr std::int32_t format_with_vacated = 22;       // vacated_rows.hpp
 inline constexpr std::int32_t format_with_whole_peaks = 23;   // discovery_rows.hpp
+inline constexpr std::int32_t format_with_clients = 23;       // client_rows.hpp
 
 // Returns the first format that has the table for a kind of record. The argument's type selects
 // the table, and its value is unused.

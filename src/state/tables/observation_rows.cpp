@@ -8,6 +8,19 @@
 namespace state {
 namespace {
 
+[[noreturn]] void damaged_observation(const Row& row, std::string_view column) {
+  throw Damage(fmt::format("row {:?} of table observations: its {} column cannot be read",
+                           row.text(2), column));
+}
+
+ipam::MacNumber observed_mac(const Row& row, int column, std::string_view name) {
+  const auto mac = read_mac_column(row, column);
+  if (!mac) damaged_observation(row, name);
+  return *mac;
+}
+
+}  // namespace
+
 std::string sort_key_of(const ipam::Address& address) {
   std::string key(1, static_cast<char>(address.family));
   for (int shift = ipam::bits_of(address.family) - 8; shift >= 0; shift -= 8)
@@ -20,19 +33,18 @@ std::optional<std::string> mac_column(ipam::MacNumber mac) {
   return ipam::mac_text(mac);
 }
 
-[[noreturn]] void damaged_observation(const Row& row, std::string_view column) {
-  throw Damage(fmt::format("row {:?} of table observations: its {} column cannot be read",
-                           row.text(2), column));
+std::optional<ipam::Address> address_of_sort_key(std::string_view key) {
+  ipam::Address address{key.size() == 1 + sizeof(ipam::U128) ? ipam::Family::ipv6
+                                                             : ipam::Family::ipv4};
+  for (const char byte : key.substr(key.empty() ? 0 : 1))
+    address.value = address.value << 8U | static_cast<unsigned char>(byte);
+  if (sort_key_of(address) != key) return std::nullopt;
+  return address;
 }
 
-ipam::MacNumber read_mac_column(const Row& row, int column, std::string_view name) {
-  if (row.is_null(column)) return 0;
-  const auto mac = ipam::parse_mac(row.text(column));
-  if (!mac) damaged_observation(row, name);
-  return ipam::to_number(*mac);
+std::optional<ipam::MacNumber> read_mac_column(const Row& row, int column) {
+  return row.is_null(column) ? 0 : ipam::parse_mac_number(row.text(column));
 }
-
-}  // namespace
 
 ObservationRows::ObservationRows(sqlite::Connection& connection)
     : put_(connection.prepare("INSERT OR REPLACE INTO observations VALUES(?,?,?,?,?,?,?,?,?,?,?)")),
@@ -53,6 +65,8 @@ ObservationRows::ObservationRows(sqlite::Connection& connection)
     put_partial_ = open_side_table("partial_observations", "?,?,?,?");
   if (format >= format_with_evidence)
     put_evidence_ = open_side_table("observation_evidence", "?,?,?,?,?");
+  if (format >= format_with_clients)
+    put_client_ = open_side_table("observation_clients", "?,?,?,?,?,?,?,?");
 }
 
 void ObservationRows::write(const ipam::Observation& observation) {
@@ -68,6 +82,10 @@ void ObservationRows::write(const ipam::Observation& observation) {
   if (one.evidence != 0 || one.released_on != 0)
     put_row(put_evidence_.value(), "observation_evidence", one.vrf.value(), sqlite::Blob{key},
             std::uint64_t{one.evidence}, std::uint64_t{one.released_on});
+  if (const ipam::LeaseClient& client = one.client; client.exists())
+    put_row(put_client_.value(), "observation_clients", one.vrf.value(), sqlite::Blob{key},
+            client.hostname, mac_column(client.mac), client.duid, client.since,
+            std::uint64_t{client.last_day});
 }
 
 void ObservationRows::erase(const ipam::ObservationsDeleted& range) {
@@ -86,10 +104,24 @@ ipam::Observation read_observation(const Row& row) {
           .first_seen = day(3),
           .last_seen = day(4),
           .hostname = std::string(row.text(5)),
-          .mac = read_mac_column(row, 6, "mac"),
+          .mac = observed_mac(row, 6, "mac"),
           .mac_seen = day(7),
-          .other_mac = read_mac_column(row, 8, "other_mac"),
+          .other_mac = observed_mac(row, 8, "other_mac"),
           .other_mac_seen = day(9)};
+}
+
+ipam::Observation read_latest_client(const Row& row) {
+  check_row("observation_clients", row, 7);
+  const auto address = address_of_sort_key(row.blob(1));
+  const auto mac = read_mac_column(row, 3);
+  if (!address || !mac) throw Damage("a row of table observation_clients cannot be read");
+  return {.vrf = ipam::VrfId(row.number(0)),
+          .address = *address,
+          .client = {.since = row.integer(5),
+                     .last_day = static_cast<ipam::Day>(row.number(6)),
+                     .mac = *mac,
+                     .duid = std::string(row.text(4)),
+                     .hostname = std::string(row.text(2))}};
 }
 
 }  // namespace state

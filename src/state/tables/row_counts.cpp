@@ -21,7 +21,7 @@ constexpr auto counted_tables = std::to_array<std::string_view>(
      "labels", "observations", "tokens", "token_groups", "token_owners", "token_creators", "grants",
      "idempotency", "outcomes", "clock_offsets", "clock_meta", "auth_meta",
      "partial_observations", "observation_evidence", "departures", "pool_uses", "token_accounts",
-     "unknown_groups", "directory_meta", "vacated_ranges", "whole_peaks"});
+     "unknown_groups", "directory_meta", "vacated_ranges", "whole_peaks", "observation_clients"});
 constexpr std::size_t tables_before_evidence = 22;
 static_assert(counted_tables[tables_before_evidence] == "observation_evidence");
 constexpr std::size_t tables_before_directory = 25;

@@ -46,7 +46,8 @@ cli::CommandResult check_sync(const cli::Arguments& arguments) {
   const auto format = transfer::parse_export_format(name);
   const auto refuse = [](std::string text) { return std::unexpected(cli::usage(std::move(text))); };
   if (!format || !transfer::is_dhcp_format(*format))
-    return refuse(fmt::format("the DHCP server must be kea, dnsmasq or dhcpd, not '{}'", name));
+    return refuse(
+        fmt::format("the DHCP server must be kea, kea6, dnsmasq or dhcpd, not '{}'", name));
   for (const char* const option : {"file", "dhcp-config", "reload", "socket", "base", "tag"})
     if (arguments.get(option) == "") return refuse(fmt::format("--{} must not be empty", option));
   if (!arguments.has("file"))
@@ -55,12 +56,12 @@ cli::CommandResult check_sync(const cli::Arguments& arguments) {
     return refuse("--dhcp-config cannot be used with dnsmasq, which cannot check a hosts file");
   if (name != "dnsmasq" && !arguments.has("dhcp-config"))
     return refuse("--dhcp-config is required: name the DHCP server's main configuration file");
-  if (name != "kea" && !arguments.has("reload") && !arguments.has("dry-run"))
+  if (!transfer::is_kea_format(*format) && !arguments.has("reload") && !arguments.has("dry-run"))
     return refuse(fmt::format("--reload is required for {}, as in --reload 'systemctl {}'", name,
                               name == "dhcpd" ? "restart isc-dhcp-server" : "reload dnsmasq"));
   for (const char* const option : {"socket", "base", "reload-interval"})
-    if (name != "kea" && arguments.has(option))
-      return refuse(fmt::format("--{} can be used only with kea", option));
+    if (!transfer::is_kea_format(*format) && arguments.has(option))
+      return refuse(fmt::format("--{} can be used only with kea or kea6", option));
   for (const char* const option : {"socket", "reload-interval"})
     if (arguments.has(option) && arguments.has("reload"))
       return refuse(fmt::format("--{} and --reload cannot be used together", option));
@@ -191,7 +192,7 @@ class Synchronizer {
   cli::CommandResult run_until_stopped() {
     Follower follower(context_.client);
     Schedule schedule{std::random_device()()};
-    ServedNetworks served(context_.client, vrf(), tag());
+    ServedNetworks served(context_.client, vrf(), tag(), server_.family().family);
     bool is_following = false;
     while (!follower.is_stopping()) {
       if (steady_time() >= schedule.next_round() || has_kea_changed()) {
@@ -278,18 +279,14 @@ class Synchronizer {
     if (!text) return unchanged(text.error());
     std::vector<std::string> omissions = left_out_in(*text);
     for (std::string& omission : omissions) omission.insert(0, "left out ");
-    const auto ignored = plan_.ipv6_networks(tag());
-    if (!ignored) omissions.push_back("tagged IPv6 networks were not checked: " + ignored.error());
-    for (const ipam::Prefix& prefix : ignored ? *ignored : std::set<ipam::Prefix>())
-      omissions.push_back(fmt::format("left out {}: DHCPv6 is not supported. Remove the tag from "
-                                      "this network.", ipam::to_string(prefix)));
     auto proposal = propose_file(server_, *text,
                                  {.base_file = arguments_.get("base"),
                                   .find_allocations = plan_.allocation_finder(),
                                   .is_forced = arguments_.has("force"),
                                   .is_dry_run = arguments_.has("dry-run"),
                                   .is_first_round = is_first_round_,
-                                  .has_boot_settings = has_boot_settings});
+                                  .has_boot_settings = has_boot_settings,
+                                  .screen = &screen_});
     if (!proposal) return unchanged(cli::failed(proposal.error()));
     proposal->warnings.append_range(omissions);
     return *std::move(proposal);
@@ -360,7 +357,7 @@ class Synchronizer {
     const auto bookmark = read_sync_state(server_.file).bookmark;
     if (bookmark && !proposal.is_takeover) TRY_VOID(plan_.check_history(*bookmark, revision));
     TRY_VOID(check_hosts(present, wanted, plan_.questions()));
-    if (server_.format != transfer::ExportFormat::kea) return {};
+    if (!server_.is_kea()) return {};
     return check_subnets(present, wanted, plan_.questions());
   }
 
@@ -466,13 +463,14 @@ class Synchronizer {
   cli::CommandResult write_metrics(bool is_in_sync, std::size_t hosts) const {
     const auto path = arguments_.get("metrics-file");
     if (!path) return {};
+    const std::string_view prefix = server_.family().metric_prefix;
     Gauges gauges{.is_in_sync = is_in_sync, .hosts = hosts};
     if (is_in_sync)
       gauges.last_success_seconds =
           std::chrono::system_clock::to_time_t(std::chrono::system_clock::now());
     else if (const auto previous = read_file(*path))
-      gauges.last_success_seconds = last_success_in(*previous);
-    const auto written = replace_file(*path, metrics_text(gauges));
+      gauges.last_success_seconds = last_success_in(*previous, prefix);
+    const auto written = replace_file(*path, metrics_text(gauges, prefix));
     if (!written)
       return std::unexpected(cli::failed("the metrics are not updated: " + written.error()));
     return {};
@@ -483,6 +481,7 @@ class Synchronizer {
   const Server server_;
   Installer installer_;
   PlanReader plan_;
+  OptionScreen screen_;
   ServiceReporter reporter_;
   // The revision of the export in the last round, or nullopt if that round received no export.
   std::optional<std::uint64_t> revision_;
@@ -514,32 +513,32 @@ cli::CommandSpec sync_spec() {
       "Keep a DHCP server in sync with the allocations. This maintains the host reservations of "
       "Kea, dnsmasq or ISC dhcpd.",
       {{.name = "TYPE",
-        .help = "type of the DHCP server: kea, dnsmasq or dhcpd",
-        .choices = {"kea", "dnsmasq", "dhcpd"}}},
+        .help = "type of the DHCP server: kea, kea6 (Kea for IPv6), dnsmasq or dhcpd",
+        .choices = {"kea", "kea6", "dnsmasq", "dhcpd"}}},
       {{"file", 0, "FILE", "file that ipam writes and the DHCP server reads (required)"},
        {"dhcp-config", 0, "FILE",
         "the DHCP server's main configuration file, which must include the file that ipam writes "
-        "(--file). The configuration is checked for errors before each reload. Required for kea "
+        "(--file). The configuration is checked for errors before each reload. Required for Kea "
         "and dhcpd"},
        {"reload", 0, "COMMAND",
         "shell command that makes the DHCP server reload the generated file (required for dnsmasq "
         "and dhcpd)"},
        {"socket", 0, "FILE",
         fmt::format("for Kea only: path of Kea's control socket (default: the socket configured in "
-                    "the --dhcp-config file, or else {})",
-                    default_kea_socket)},
+                    "the --dhcp-config file, or else {} or {})",
+                    transfer::dhcp::kea4.default_socket, transfer::dhcp::kea6.default_socket)},
        {"reload-interval", 0, "SECONDS",
         fmt::format("for Kea only: minimum number of seconds between reloads of Kea's "
                     "configuration (default 5, or {} for a high-availability pair)",
                     pair_reload_interval.count())},
        {"base", 0, "FILE",
-        "for Kea only: file with the subnet4 list from your previous Kea configuration. ipam "
+        "for Kea only: file with the list of subnets from your previous Kea configuration. ipam "
         "copies the subnet ids, options and other settings from this file into the subnets that it "
         "generates"},
        {"vrf", 0, "VRF", "VRF of the networks (default: the VRF named 'default')"},
        {.name = "tag",
         .value_name = "TAG",
-        .help = "configure DHCP for the IPv4 networks that have this tag",
+        .help = "configure DHCP for the networks that have this tag",
         .fallback = std::string(transfer::dhcp::dhcp_tag)},
        {"once", 0, "", "synchronize once and exit, instead of running continuously"},
        {"dry-run", 0, "",
@@ -551,6 +550,7 @@ cli::CommandSpec sync_spec() {
        {"metrics-file", 0, "FILE",
         "write Prometheus metrics to this file after every synchronization attempt"}},
       {"ipam dhcp sync kea --file /etc/kea/ipam.json --dhcp-config /etc/kea/kea-dhcp4.conf",
+       "ipam dhcp sync kea6 --file /etc/kea/ipam6.json --dhcp-config /etc/kea/kea-dhcp6.conf",
        "ipam dhcp sync dnsmasq --file /var/lib/ipam-dhcp-sync/dnsmasq.hosts "
        "--reload 'systemctl reload dnsmasq'",
        "ipam dhcp sync dhcpd --file /etc/dhcp/ipam.conf --dhcp-config /etc/dhcp/dhcpd.conf "

@@ -5,6 +5,7 @@
 
 #include "base/text.hpp"
 #include "ipam/model/addresses/mac.hpp"
+#include "syncer/dhcp/kea_host.hpp"
 #include "transfer/dhcp/dhcpd_lexer.hpp"
 #include "transfer/dhcp/kea_parser.hpp"
 #include "transfer/export/dhcp_writer.hpp"
@@ -45,16 +46,46 @@ std::string_view unquoted(std::string_view token) {
   return is_quoted(token) ? token.substr(1, token.size() - 2) : token;
 }
 
-}  // namespace
+// Only the keys count, because the value of an option can look like a MAC address. The file is not
+// parsed as JSON, which would take several times as long and fail at an include.
+std::vector<FileHost> hosts_of_kea(std::string_view text) {
+  struct Members {
+    std::string_view mac = {};
+    std::string_view duid = {};
+    std::string_view address = {};
+  };
+  std::vector<FileHost> hosts;
+  std::vector<Members> open(1);
+  std::string_view key;
+  std::string_view previous;
+  visit_tokens(text, [&](std::string_view token) {
+    Members& members = open.back();
+    if (token.starts_with(':')) {
+      key = unquoted(previous);
+    } else if (token == "{") {
+      open.emplace_back();
+    } else if (token == "}" && open.size() > 1) {
+      const auto family = members.address.contains(':') ? ipam::Family::ipv6 : ipam::Family::ipv4;
+      KeaHost host = kea_host_of(family, members.mac, members.duid, {members.address});
+      if (!host.identifier.value.empty())
+        hosts.push_back({std::move(host.identifier.value), host.first_address()});
+      open.pop_back();
+    } else if (is_quoted(token) && (previous == ":" || previous == "[")) {
+      if (key == "hw-address") members.mac = unquoted(token);
+      if (key == "duid") members.duid = unquoted(token);
+      if (key == "ip-address" || key == "ip-addresses") members.address = unquoted(token);
+    }
+    previous = token;
+  });
+  return hosts;
+}
 
-std::vector<FileHost> hosts_in(std::string_view text) {
+// In the files of dhcpd and dnsmasq, the first IP address after a MAC address belongs to its host.
+std::vector<FileHost> hosts_of_others(std::string_view text) {
   std::vector<FileHost> hosts;
   bool is_boot_file = false;  // The name of a boot file can look like a MAC address.
   visit_tokens(text, [&](std::string_view token) {
-    if (token == ":") return;
-    if (std::exchange(is_boot_file, token == "filename" || token == R"("boot-file-name")") &&
-        is_quoted(token))
-      return;
+    if (std::exchange(is_boot_file, token == "filename") && is_quoted(token)) return;
     if (std::ranges::count(token, ':') == mac_colons) {
       if (auto mac = ipam::parse_mac(unquoted(token))) hosts.push_back({*std::move(mac)});
     } else if (!hosts.empty() && hosts.back().address.empty() &&
@@ -62,6 +93,16 @@ std::vector<FileHost> hosts_in(std::string_view text) {
       hosts.back().address = unquoted(token);
     }
   });
+  return hosts;
+}
+
+}  // namespace
+
+std::vector<FileHost> hosts_in(std::string_view text) {
+  while (const std::size_t bytes = transfer::dhcp::kea_blank_bytes(text)) text.remove_prefix(bytes);
+  // A line of dnsmasq can begin with an IPv6 address in brackets, but has no braces.
+  const bool is_kea = text.starts_with('[') && text.contains('{');
+  std::vector<FileHost> hosts = is_kea ? hosts_of_kea(text) : hosts_of_others(text);
   std::ranges::sort(hosts);
   return hosts;
 }

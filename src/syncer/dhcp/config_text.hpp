@@ -12,16 +12,14 @@
 namespace syncer::dhcp {
 
 struct FileHost {
-  std::string mac;
-  // The first IP address after the MAC address in the file. In an export, that is the host's
-  // address.
-  std::string address = {};
+  std::string identifier;    // A MAC address, or the DUID of an IPv6 host.
+  std::string address = {};  // The host's first address.
 
   friend auto operator<=>(const FileHost&, const FileHost&) = default;
 };
 
-// Returns one FileHost for each MAC address in the file, in sorted order. Comments are skipped. The
-// file may be in the format of Kea, dhcpd or dnsmasq, and may be written by hand.
+// Returns the hosts that have such an identifier, in sorted order. Comments are skipped. The file
+// may be in the format of Kea, dhcpd or dnsmasq, and may be written by hand.
 std::vector<FileHost> hosts_in(std::string_view text);
 
 // Returns whether a file of dhcpd has a `next-server` or `filename` statement.

@@ -48,9 +48,9 @@ struct Gauges {
   std::size_t hosts = 0;
   std::int64_t last_success_seconds = 0;  // Seconds since 1970, or 0 before the first success.
 };
-// Returns the metrics in the Prometheus text format.
-std::string metrics_text(const Gauges& gauges);
+// Returns the metrics in the Prometheus text format. Their names begin with `prefix`.
+std::string metrics_text(const Gauges& gauges, std::string_view prefix);
 // Returns the time of the last success from the output of metrics_text(), or 0 if it has none.
-std::int64_t last_success_in(std::string_view metrics);
+std::int64_t last_success_in(std::string_view metrics, std::string_view prefix);
 
 }  // namespace syncer::dhcp

@@ -84,8 +84,8 @@ std::vector<FileHost> removed_hosts(const std::vector<FileHost>& present,
   std::vector<FileHost> added;
   std::ranges::set_difference(wanted, present, std::back_inserter(added));
   std::vector<FileHost> removed;
-  std::ranges::set_difference(changed, added, std::back_inserter(removed), {}, &FileHost::mac,
-                              &FileHost::mac);
+  std::ranges::set_difference(changed, added, std::back_inserter(removed), {},
+                              &FileHost::identifier, &FileHost::identifier);
   return removed;
 }
 
@@ -93,21 +93,24 @@ bool are_too_many_hosts(std::size_t removed, std::size_t all) {
   return removed > unguarded_removals_max && removed * 2 > all;
 }
 
-constexpr transfer::Range all_ipv4{{ipam::Family::ipv4, 0}, {ipam::Family::ipv4, UINT32_MAX}};
+transfer::Range all_addresses_of(ipam::Family family) {
+  const ipam::Prefix all{{family, 0}, 0};
+  return {all.base, all.last()};
+}
 
-transfer::RangeSet offered_by_kea(std::string_view text) {
+transfer::RangeSet offered_by_kea(std::string_view text, ipam::Family family) {
   transfer::RangeSet offered;
   const boost::json::array subnets = parse_kea_subnets(text).value_or(boost::json::array());
   for (const boost::json::value& subnet : subnets)
     for (const boost::json::value& pool : list_at(subnet, "pools"))
       if (const auto range = parse_kea_pool(string_at(pool, "pool"))) offered.add(*range);
-  return transfer::RangeSet(offered.parts_inside(all_ipv4));
+  return transfer::RangeSet(offered.parts_inside(all_addresses_of(family)));
 }
 
 // The ranges of dnsmasq are not in the file, so it may offer any address that the file lacks.
-transfer::RangeSet offered_by_dnsmasq(std::string_view text) {
+transfer::RangeSet offered_by_dnsmasq(std::string_view text, ipam::Family family) {
   transfer::RangeSet offered;
-  offered.add(all_ipv4);
+  offered.add(all_addresses_of(family));
   for (const std::string_view line : base::split_list(text, "\n"))
     for (const std::string_view value : base::split_list(line.substr(0, line.find('#'))))
       if (const auto address = ipam::parse_address(value))
@@ -171,9 +174,9 @@ std::expected<void, std::string> check_emptied_pools(transfer::ExportFormat form
                                                      std::string_view wanted,
                                                      const PlanQuestions& plan) {
   if (format == transfer::ExportFormat::dhcpd) return {};
-  const auto offered = format == transfer::ExportFormat::kea ? offered_by_kea : offered_by_dnsmasq;
-  transfer::RangeSet remaining = offered(wanted);
-  transfer::RangeSet lost = offered(present);
+  const auto offered = transfer::is_kea_format(format) ? offered_by_kea : offered_by_dnsmasq;
+  transfer::RangeSet remaining = offered(wanted, transfer::dhcp_family_of(format));
+  transfer::RangeSet lost = offered(present, transfer::dhcp_family_of(format));
   lost.remove(remaining);
   if (lost.empty()) return {};
   // A host can have a pool of its own address, which no other client gets.
@@ -212,7 +215,7 @@ std::expected<void, std::string> check_takeover(transfer::ExportFormat format,
 
 std::string takeover_advice(transfer::ExportFormat format) {
   return with_force_advice(
-      format == transfer::ExportFormat::kea
+      transfer::is_kea_format(format)
           ? "Correct the address plan, or keep the settings in a --base file. If a pool no longer "
             "offers an address, `ipam address show` says whether it is allocated, in quarantine "
             "or vacated"

@@ -53,7 +53,7 @@ struct PlanQuestions {
 // the change, or else the reason for refusing it and what the user can do.
 
 // Refuses the change if it removes more than half of the hosts. Hosts whose lease has ended are not
-// counted. Hosts are identified by MAC address, so a changed IP address is not a removal.
+// counted. A host that keeps its identifier and changes its IP address is not removed.
 std::expected<void, std::string> check_hosts(std::string_view present, std::string_view wanted,
                                              const PlanQuestions& plan);
 

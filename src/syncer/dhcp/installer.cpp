@@ -100,36 +100,40 @@ std::optional<Account> kea_account(const Server& server, const std::string& sock
 // configuration on disk.
 Done check_draft(const Server& server, const std::string& socket, const std::string& draft) {
   if (server.configuration.empty()) return {};
-  const bool is_kea = server.format == transfer::ExportFormat::kea;
+  const bool is_kea = server.is_kea();
+  const std::string program(is_kea ? server.family().program : "dhcpd");
   const auto reader = is_kea ? kea_account(server, socket) : std::nullopt;
   ConfigurationCopies copies(server, draft, reader);
   const auto copy = copies.copy_of(server.configuration, 0);
   if (!copies.error().empty()) return std::unexpected(copies.error());
   if (!copy)
-    return std::unexpected(
-        fmt::format("{} does not include the file. Add this line to it: {}", server.configuration,
-                    is_kea ? fmt::format(R"("subnet4": <?include "{}"?>)", server.file)
-                           : fmt::format(R"(include "{}";)", server.file)));
+    return std::unexpected(fmt::format(
+        "{} does not include the file. Add this line to it: {}", server.configuration,
+        is_kea ? fmt::format(R"("{}": <?include "{}"?>)", server.family().subnets, server.file)
+               : fmt::format(R"(include "{}";)", server.file)));
   // The directory of Kea's log lock may be missing or read-only.
   const auto checked =
-      is_kea ? run_program({"env", "KEA_LOCKFILE_DIR=none", "kea-dhcp4", "-t", *copy}, reader)
-             : run_program({"dhcpd", "-t", "-cf", *copy});
+      is_kea ? run_program({"env", "KEA_LOCKFILE_DIR=none", program, "-t", *copy}, reader)
+             : run_program({program, "-t", "-cf", *copy});
   if (checked) return {};
   std::string user;
   if (reader)
     user = fmt::format(" as the user {}",
                        reader->name.empty() ? std::to_string(reader->user) : reader->name);
   return std::unexpected(fmt::format("the check of {} with the new file failed. `{} -t`{} {}",
-                                     server.configuration, is_kea ? "kea-dhcp4" : "dhcpd", user,
-                                     checked.error()));
+                                     server.configuration, program, user, checked.error()));
 }
 
 // Returns the path of the control socket according to Kea's configuration. A relative name is
 // resolved against Kea's socket directory, as Kea does.
 std::string configured_socket(const KeaSettings& settings) {
-  if (settings.socket.empty()) return default_kea_socket;
+  if (settings.socket.empty()) return std::string(settings.family.default_socket);
   const char* const folder = std::getenv("KEA_CONTROL_SOCKET_DIR");
   return std::filesystem::path(folder != nullptr ? folder : "/run/kea") / settings.socket;
+}
+
+std::string socket_of(const Server& server, const KeaSettings& settings) {
+  return server.socket.empty() ? configured_socket(settings) : server.socket;
 }
 
 template <typename ClockType>
@@ -226,7 +230,7 @@ std::expected<void, std::string> Installer::prepare(Work& work) {
   work.is_new = work.previous != work.text;
   const bool is_marked = !is_missing(marker_of(server_));
   work.needs_reload = !uses_socket() && (work.is_new || is_marked);
-  if (server_.format != transfer::ExportFormat::kea) return {};
+  if (!server_.is_kea()) return {};
 
   auto wanted = parse_kea_subnets(work.text);
   if (!wanted) return std::unexpected("the export cannot be read as a list of subnets");
@@ -246,7 +250,7 @@ std::expected<void, std::string> Installer::prepare(Work& work) {
   const auto is_file = [this](std::string_view path) {
     return resolved_path(path) == server_.file;
   };
-  settings_ = read_kea_settings(server_.configuration, is_file, read_file);
+  settings_ = read_kea_settings(server_.configuration, is_file, read_file, server_.family());
   work.has_hooks = has_command_hooks(settings_.configured);
   return check_socket();
 }
@@ -259,14 +263,14 @@ void Installer::ask_kea(Work& work) {
   work.fault.clear();
   work.outage.reset();
   if (!can_ask()) return;
-  const auto status = read_kea_status(socket());
+  const auto status = read_kea_status(socket(), server_.family());
   if (!status) {
     work.error = status.error();
     return;
   }
   status_ = *status;
   work.outage = status->outage;
-  const auto running = read_kea_configuration(socket());
+  const auto running = read_kea_configuration(socket(), server_.family());
   if (!running) {
     work.error = running.error();
     return;
@@ -285,7 +289,7 @@ void Installer::ask_kea(Work& work) {
 bool Installer::needs_unlimited_rejections(const Work& work) const {
   if (!settings_.is_paired) return false;
   if (work.has_hooks && settings_.is_top_level && uses_socket()) return false;
-  const auto version = run_program({"kea-dhcp4", "-v"});
+  const auto version = run_program({std::string(server_.family().program), "-v"});
   return !version || !predates_rejection_limit(*version);
 }
 
@@ -415,7 +419,7 @@ void Installer::warn_of_reload(const ReloadNeeded& needed) {
 
 bool Installer::has_status_changed() {
   if (!can_ask()) return false;
-  const auto now = read_kea_status(socket());
+  const auto now = read_kea_status(socket(), server_.family());
   const auto before = std::exchange(status_, now ? std::optional(*now) : std::nullopt);
   if (!now || !before) return now.has_value() != before.has_value();
   return now->pid != before->pid || now->outage != before->outage ||
@@ -429,9 +433,7 @@ std::optional<Installed> Installer::still_postponed() {
   return pending && pending->is_postponed() ? pending : std::nullopt;
 }
 
-std::string Installer::socket() const {
-  return server_.socket.empty() ? configured_socket(settings_) : server_.socket;
-}
+std::string Installer::socket() const { return socket_of(server_, settings_); }
 
 // Fails if --socket is wrong. The option may differ from the path in Kea's
 // configuration, for example if Kea runs in a container. It is therefore wrong only if Kea responds
@@ -449,7 +451,7 @@ std::expected<void, std::string> Installer::check_socket() const {
 std::expected<std::optional<Installed>, std::string> Installer::reason_to_wait() {
   const std::optional<Installed> none;
   if (!uses_socket() || server_.reloads_at_once) return none;
-  const auto status = read_kea_status(socket());
+  const auto status = read_kea_status(socket(), server_.family());
   if (!status) {
     timing_.reset();
     if (status.error().kind == KeaError::Kind::not_running) return std::optional(not_running());
@@ -512,6 +514,14 @@ std::string Installer::roll_back(const std::optional<std::string>& previous) {
   if (reloaded && !reloaded->is_pending()) return "The previous file was restored and reloaded";
   return "The previous file was restored but could not be reloaded either, so check that the DHCP "
          "server is running";
+}
+
+std::expected<void, std::string> check_subnet_list(const Server& server,
+                                                   const KeaSettings& settings,
+                                                   std::string_view subnets) {
+  cli::DraftFile draft(server.file);
+  if (!draft.inherit_access() || !draft.write(subnets)) return std::unexpected(draft.error());
+  return check_draft(server, socket_of(server, settings), draft.draft());
 }
 
 bool is_missing(const std::string& path) {

@@ -20,8 +20,6 @@
 
 namespace syncer::dhcp {
 
-inline constexpr const char* default_kea_socket = "/run/kea/kea4-ctrl-socket";
-
 struct Server {
   transfer::ExportFormat format = transfer::ExportFormat::kea;
   // The path of the generated file. It is absolute and has no symbolic links.
@@ -34,6 +32,11 @@ struct Server {
   std::optional<std::chrono::seconds> reload_interval = {};
   // If true, reloads are never postponed, even if that interrupts a high-availability pair.
   bool reloads_at_once = false;
+
+  bool is_kea() const { return transfer::is_kea_format(format); }
+  const KeaFamily& family() const {
+    return transfer::dhcp::kea_family(transfer::dhcp_family_of(format));
+  }
 };
 
 struct Installed {
@@ -99,10 +102,7 @@ class Installer {
   struct Work;
 
   bool uses_socket() const { return server_.reload_command.empty(); }
-  bool can_ask() const {
-    return server_.format == transfer::ExportFormat::kea &&
-           (uses_socket() || !settings_.socket.empty());
-  }
+  bool can_ask() const { return server_.is_kea() && (uses_socket() || !settings_.socket.empty()); }
   std::string socket() const;
   std::expected<void, std::string> check_socket() const;
   std::expected<void, std::string> prepare(Work& work);
@@ -130,6 +130,11 @@ class Installer {
   std::string lasting_fault_;
   std::string reload_warning_;
 };
+
+// Runs Kea's checker with this list of subnets in place of the generated file.
+std::expected<void, std::string> check_subnet_list(const Server& server,
+                                                   const KeaSettings& settings,
+                                                   std::string_view subnets);
 
 bool is_missing(const std::string& path);
 std::expected<std::string, std::string> read_file(std::string_view path);

@@ -19,6 +19,7 @@
 #include "syncer/dhcp/subnet_merger.hpp"
 #include "transfer/dhcp/kea_parser.hpp"
 #include "transfer/export/dhcp_writer.hpp"
+#include "transfer/export/kea_family.hpp"
 
 namespace syncer::dhcp {
 namespace {
@@ -49,8 +50,8 @@ class SubnetList {
     const auto is_map = [](const KeaNode* node) { return node->kind == KeaNode::Kind::map; };
     if (values.size() != 1 || values.front()->kind != KeaNode::Kind::list ||
         !std::ranges::all_of(values.front()->children, is_map))
-      return std::unexpected(name +
-                             " must contain one JSON list of subnets, like the value of subnet4");
+      return std::unexpected(
+          name + " must contain one JSON list of subnets, like the value of subnet4 or subnet6");
     return values.front()->children;
   }
 
@@ -88,10 +89,15 @@ void write_node(std::string& out, const KeaNode& node, std::size_t depth) {
   out += is_map ? '}' : ']';
 }
 
+// Only the generated file is a string in KeaSettings::configured.
+bool includes_file(const KeaNode* owner) {
+  return !owner->text_of("subnet4").empty() || !owner->text_of("subnet6").empty();
+}
+
 // Returns the shared network that includes the generated file, if any, and then the server.
 KeaNodes levels_around_file(const KeaNode& server) {
   KeaNodes levels = kea_elements(server, "shared-networks");
-  std::erase_if(levels, [](const KeaNode* one) { return one->text_of("subnet4").empty(); });
+  std::erase_if(levels, std::not_fn(includes_file));
   levels.push_back(&server);
   return levels;
 }
@@ -112,8 +118,9 @@ std::expected<SubnetIds, std::string> ids_counted_by_kea(const KeaNode& server,
   std::vector<std::string> listed;
   bool has_others = false;
   for (const KeaNode* const owner : owners) {
-    const bool is_file = !owner->text_of("subnet4").empty();
-    const KeaNodes subnets = is_file ? present : kea_elements(*owner, "subnet4");
+    const bool is_file = includes_file(owner);
+    KeaNodes subnets = is_file ? present : kea_elements(*owner, "subnet4");
+    subnets.append_range(kea_elements(*owner, "subnet6"));
     for (const KeaNode* const subnet : subnets) {
       const auto prefix = parse_kea_prefix(subnet->text_of("subnet"));
       if (!prefix || !lacks_subnet_id(subnet)) continue;
@@ -145,7 +152,7 @@ std::expected<SubnetIds, std::string> ids_to_keep(const KeaNode& server, const K
     if (!prefix) continue;
     const auto id = base::parse_integer<std::uint64_t>(subnet->text_of("id")).value_or(0);
     if (id == 0 && prefixes.contains(*prefix)) needs_count = true;
-    if (id != 0 && id != prefix->base.value) ids[*prefix] = id;
+    if (id != 0 && id != transfer::dhcp::derived_subnet_id(*prefix)) ids[*prefix] = id;
   }
   if (needs_count) {
     TRY(auto counted, ids_counted_by_kea(server, present));
@@ -160,10 +167,12 @@ using IdentifiedAllocations = decltype(MergeFacts::allocations);
 std::expected<IdentifiedAllocations, std::string> identified_allocations(
     const KeaNodes& entries, const FindAllocations& find) {
   std::map<std::string, std::vector<std::string>> values_by_key;
-  for (const KeaNode* const entry : entries)
+  for (const KeaNode* const entry : entries) {
+    const auto prefix = parse_kea_prefix(entry->text_of("subnet")).value_or(ipam::Prefix());
     for (const KeaNode* const host : kea_elements(*entry, "reservations"))
-      if (const auto identifier = unexported_identifier_of(*host))
+      if (const auto identifier = unexported_identifier_of(*host, prefix.base.family))
         values_by_key[identifier->first].push_back(identifier->second);
+  }
   IdentifiedAllocations found;
   for (const auto& [key, values] : values_by_key) {
     TRY(const auto allocations, find(key, values));

@@ -12,13 +12,18 @@
 
 #include "client/json.hpp"
 #include "syncer/dhcp/kea_config.hpp"
+#include "syncer/dhcp/kea_host.hpp"
 
 namespace syncer::dhcp {
 namespace {
 
 using boost::json::value;
 using SubnetsById = std::map<std::uint64_t, const value*>;
-using HostsByMac = std::map<std::string_view, const value*>;
+struct IndexedHost {
+  std::vector<std::string> addresses;
+  const value* json = nullptr;
+};
+using HostIndex = std::map<KeaHost::Identifier, IndexedHost>;
 
 // Adds the subnets to `index` by ID. Returns false if a subnet's ID is missing or not unique.
 bool index_subnets(const boost::json::array& subnets, SubnetsById& index) {
@@ -30,15 +35,23 @@ bool index_subnets(const boost::json::array& subnets, SubnetsById& index) {
   return is_complete;
 }
 
-// Adds the subnet's hosts to `index` by MAC address. Returns those whose MAC address is missing or
+// Adds the subnet's hosts to `index`. Returns those whose MAC address or DUID is missing or
 // duplicated. Such hosts can come from the administrator's base file (--base).
-boost::json::array index_hosts(const value& subnet, HostsByMac& index) {
+boost::json::array index_hosts(const value& subnet, HostIndex& index) {
   boost::json::array others;
-  for (const value& host : list_at(subnet, "reservations")) {
-    const std::string_view mac = string_at(host, "hw-address");
-    if (mac.empty() || !index.emplace(mac, &host).second) others.push_back(host);
+  for (const value& json : list_at(subnet, "reservations")) {
+    KeaHost host = kea_host_of(family_of_subnet(subnet), json);
+    if (host.identifier.value.empty() ||
+        !index.emplace(std::move(host.identifier), IndexedHost{std::move(host.addresses), &json})
+             .second)
+      others.push_back(json);
   }
   return others;
+}
+
+// Returns the key of a list of such subnets, with which the names of their commands begin.
+std::string list_key_of(const value& subnet) {
+  return std::string(transfer::dhcp::kea_family(family_of_subnet(subnet)).subnets);
 }
 
 boost::json::object without_member(boost::json::object object, std::string_view key) {
@@ -49,7 +62,9 @@ boost::json::object without_member(boost::json::object object, std::string_view 
 // Collects commands in any order, and returns them in the order in which Kea must run them.
 class CommandList {
  public:
-  void delete_subnet(std::uint64_t id) { add(Step::subnet_del, "subnet4-del", {{"id", id}}); }
+  void delete_subnet(std::uint64_t id, const value& subnet) {
+    add(Step::subnet_del, list_key_of(subnet) + "-del", {{"id", id}});
+  }
 
   // Adds the commands that turn the subnet `present` into `wanted`. `present` is null for a new
   // subnet. Returns false if a changed host cannot be identified.
@@ -58,10 +73,10 @@ class CommandList {
     const boost::json::object before = present != nullptr
                                            ? without_member(present->get_object(), "reservations")
                                            : without_member(settings, "pools");
-    if (present == nullptr) add_for_subnet(Step::subnet_add, "subnet4-add", before);
+    if (present == nullptr) add_for_subnet(Step::subnet_add, "-add", before);
     const bool is_resized = client::member(before, "subnet") != client::member(settings, "subnet");
     if (before != settings)
-      add_for_subnet(is_resized ? Step::resize : Step::subnet_update, "subnet4-update", settings);
+      add_for_subnet(is_resized ? Step::resize : Step::subnet_update, "-update", settings);
     const value none;
     return change_hosts(id, present != nullptr ? *present : none, wanted);
   }
@@ -85,38 +100,40 @@ class CommandList {
 
   bool change_hosts(std::uint64_t id, const value& present, const value& wanted) {
     if (list_at(present, "reservations") == list_at(wanted, "reservations")) return true;
-    HostsByMac before;
-    HostsByMac after;
+    HostIndex before;
+    HostIndex after;
     if (index_hosts(present, before) != index_hosts(wanted, after)) return false;
-    std::map<std::string_view, std::string_view> holders;
-    for (const auto& [mac, host] : after) holders.emplace(string_at(*host, "ip-address"), mac);
-    HostsByMac kept;
-    for (const auto& [mac, host] : before) {
-      const auto holder = holders.find(string_at(*host, "ip-address"));
-      if (after.contains(mac) && (holder == holders.end() || holder->second == mac)) {
-        kept.emplace(mac, host);
-        continue;
-      }
+    std::map<std::string_view, const KeaHost::Identifier*> holders;
+    for (const auto& [identifier, host] : after)
+      for (const std::string& address : host.addresses) holders.emplace(address, &identifier);
+    std::erase_if(before, [&](const auto& entry) {
+      const KeaHost::Identifier& identifier = entry.first;
+      const auto is_taken = [&](const std::string& address) {
+        return holders.contains(address) && *holders.at(address) != identifier;
+      };
+      if (after.contains(identifier) && std::ranges::none_of(entry.second.addresses, is_taken))
+        return false;
       add(Step::host_del, "reservation-del",
           {{"subnet-id", id},
-           {"identifier-type", "hw-address"},
-           {"identifier", mac},
+           {"identifier-type", identifier.type},
+           {"identifier", identifier.value},
            {"operation-target", "memory"}});
-    }
-    for (const auto& [mac, host] : after) {
-      const auto old = kept.find(mac);
-      if (old == kept.end())
-        add_for_host(Step::host_add, "reservation-add", id, *host);
-      else if (*old->second != *host)
-        add_for_host(Step::host_update, "reservation-update", id, *host);
+      return true;
+    });
+    for (const auto& [identifier, host] : after) {
+      const auto old = before.find(identifier);
+      if (old == before.end())
+        add_for_host(Step::host_add, "reservation-add", id, *host.json);
+      else if (*old->second.json != *host.json)
+        add_for_host(Step::host_update, "reservation-update", id, *host.json);
     }
     return true;
   }
 
-  void add_for_subnet(Step step, std::string name, const boost::json::object& subnet) {
+  void add_for_subnet(Step step, const char* verb, const value& subnet) {
     boost::json::object arguments;
-    arguments["subnet4"].emplace_array().emplace_back(subnet);
-    add(step, std::move(name), std::move(arguments));
+    arguments[list_key_of(subnet)].emplace_array().push_back(subnet);
+    add(step, list_key_of(subnet) + verb, std::move(arguments));
   }
 
   void add_for_host(Step step, std::string name, std::uint64_t id, const value& host) {
@@ -142,11 +159,12 @@ std::expected<std::vector<KeaCommand>, std::string> commands_between(
     return std::unexpected(std::string("a subnet has no id"));
   CommandList commands;
   for (const auto& [id, subnet] : before)
-    if (!after.contains(id)) commands.delete_subnet(id);
+    if (!after.contains(id)) commands.delete_subnet(id, *subnet);
   for (const auto& [id, subnet] : after)
     if (!commands.change_subnet(id, before.contains(id) ? before.at(id) : nullptr, *subnet))
       return std::unexpected(
-          fmt::format("a host in {} has no MAC address", string_at(*subnet, "subnet")));
+          fmt::format("a host in {} has no MAC address{}", string_at(*subnet, "subnet"),
+                      family_of_subnet(*subnet) == ipam::Family::ipv6 ? " or DUID" : ""));
   return commands.take();
 }
 

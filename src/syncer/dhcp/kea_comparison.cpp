@@ -10,7 +10,7 @@
 
 #include "base/text.hpp"
 #include "client/json.hpp"
-#include "ipam/model/addresses/mac.hpp"
+#include "syncer/dhcp/kea_host.hpp"
 
 namespace syncer::dhcp {
 namespace {
@@ -32,8 +32,8 @@ std::multiset<std::string> pool_summaries_of(const value& subnet) {
   std::multiset<std::string> pools;
   for (const value& pool : list_at(subnet, "pools")) {
     std::string range = compact_text(string_at(pool, "pool"));
-    if (const auto prefix = parse_kea_prefix(range))
-      range = ipam::to_string(prefix->base) + '-' + ipam::to_string(prefix->last());
+    if (const auto ends = parse_kea_pool(range))
+      range = ipam::to_string(ends->first) + '-' + ipam::to_string(ends->last);
     pools.insert(fmt::format("{} {}", range, client_classes_of(pool)));
   }
   return pools;
@@ -45,10 +45,11 @@ std::string setting_at(const value& owner, std::string_view key) {
   return text == "0.0.0.0" ? "" : text;
 }
 
-std::string host_summary_of(const value& host) {
-  return fmt::format("{} {} {} {} {} {}",
-                     ipam::parse_mac(string_at(host, "hw-address")).value_or(""),
-                     setting_at(host, "ip-address"), string_at(host, "hostname"),
+std::string host_summary_of(const value& host, ipam::Family family) {
+  KeaHost known = kea_host_of(family, host);
+  std::ranges::sort(known.addresses);
+  return fmt::format("{} {} {} {} {} {} {}", known.identifier.type, known.identifier.value,
+                     fmt::join(known.addresses, ","), string_at(host, "hostname"),
                      setting_at(host, "next-server"), string_at(host, "boot-file-name"),
                      client_classes_of(host));
 }
@@ -93,12 +94,13 @@ bool has_same_settings(const RunningSubnet& running, const value& wanted) {
 
 // Returns the running hosts. Those that match a wanted host get its notation and its order.
 boost::json::array served_hosts(const value& running, const value& wanted) {
+  const ipam::Family family = family_of_subnet(running);
   std::multimap<std::string, const value*> unmatched;
   for (const value& host : list_at(running, "reservations"))
-    unmatched.emplace(host_summary_of(host), &host);
+    unmatched.emplace(host_summary_of(host, family), &host);
   boost::json::array hosts;
   for (const value& host : list_at(wanted, "reservations"))
-    if (!unmatched.extract(host_summary_of(host)).empty()) hosts.push_back(host);
+    if (!unmatched.extract(host_summary_of(host, family)).empty()) hosts.push_back(host);
   for (const auto& entry : unmatched) hosts.push_back(*entry.second);
   return hosts;
 }
@@ -133,8 +135,11 @@ boost::json::object outline_of(const value& subnet) {
   };
   reduce("option-data", {"name", "code", "data"});
   reduce("pools", {"pool", "client-class", "client-classes"});
-  reduce("reservations", {"hw-address", "ip-address", "hostname", "next-server", "boot-file-name",
-                          "client-classes"});
+  if (family_of_subnet(subnet) == ipam::Family::ipv6)
+    reduce("reservations", {"hw-address", "duid", "ip-addresses", "hostname", "client-classes"});
+  else
+    reduce("reservations", {"hw-address", "ip-address", "hostname", "next-server", "boot-file-name",
+                            "client-classes"});
   return outline;
 }
 
@@ -164,7 +169,8 @@ boost::json::array served_subnets(const value& running, const boost::json::array
   }
   boost::json::array served;
   const auto add_subnets_of = [&](const value& parent) {
-    for (const auto& [prefix, subnet] : subnets_by_prefix(list_at(parent, "subnet4"))) {
+    for (const auto& [prefix, subnet] :
+         subnets_by_prefix(client::elements_of(subnets_of(parent)))) {
       const bool is_planned = planned.contains(prefix);
       if (others.contains(prefix) && !is_planned) continue;
       const auto overlaps = subnets_overlapping(planned, prefix);

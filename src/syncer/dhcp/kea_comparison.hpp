@@ -21,7 +21,7 @@ void add_outlines(boost::json::array& outlines, const boost::json::array& subnet
 // Returns the running subnets that belong to the generated file. Every part that matches `wanted`
 // is returned in the notation of `wanted`, so the two lists can be compared with ==.
 //
-// `running` is the value of "Dhcp4" in the response to config-get. `former` has the outlines of the
+// `running` is the value of "Dhcp4" or "Dhcp6" from config-get. `former` has the outlines of the
 // earlier files that Kea may still have. A subnet belongs to the file if it overlaps `wanted` or is
 // in `former`, unless it is one of `others`.
 boost::json::array served_subnets(const boost::json::value& running,

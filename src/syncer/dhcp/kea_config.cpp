@@ -54,7 +54,7 @@ std::string unix_socket_in(const boost::json::value& server) {
 }
 
 void read_other_subnets(const boost::json::value& owner, KeaSettings& settings) {
-  for (const auto& entry : subnets_by_prefix(list_at(owner, "subnet4")))
+  for (const auto& entry : subnets_by_prefix(client::elements_of(subnets_of(owner))))
     settings.other_subnets.insert(entry.first);
 }
 
@@ -92,7 +92,7 @@ std::expected<boost::json::value, std::string> parse_kea_text(std::string_view t
 const boost::json::value& enclosing_shared_network(const boost::json::value& configured) {
   static const boost::json::value none;
   for (const auto& shared : list_at(configured, "shared-networks"))
-    if (client::member(shared, "subnet4").is_string()) return shared;
+    if (subnets_of(shared).is_string()) return shared;
   return none;
 }
 
@@ -102,6 +102,15 @@ std::string_view string_at(const boost::json::value& object, std::string_view ke
 
 const boost::json::array& list_at(const boost::json::value& object, std::string_view key) {
   return client::elements_of(client::member(object, key));
+}
+
+const boost::json::value& subnets_of(const boost::json::value& owner) {
+  const boost::json::value& list = client::member(owner, transfer::dhcp::kea4.subnets);
+  return list.is_null() ? client::member(owner, transfer::dhcp::kea6.subnets) : list;
+}
+
+ipam::Family family_of_subnet(const boost::json::value& subnet) {
+  return string_at(subnet, "subnet").contains(':') ? ipam::Family::ipv6 : ipam::Family::ipv4;
 }
 
 std::set<std::string> client_classes_of(const boost::json::value& owner) {
@@ -165,20 +174,28 @@ bool names_routers(const boost::json::value& option) {
           client::whole_number_of(client::member(option, "code")) == 3U);
 }
 
+bool is_coded_option(const boost::json::value& option) {
+  return option.is_object() && option.get_object().size() == 3 &&
+         client::member(option, "code").is_number() &&
+         client::member(option, "csv-format").is_bool() &&
+         client::member(option, "data").is_string();
+}
+
 KeaSettings read_kea_settings(const std::string& configuration_file,
                               const std::function<bool(std::string_view)>& is_file,
-                              const ReadFile& read_file) {
+                              const ReadFile& read_file, const KeaFamily& family) {
   using client::member;
   const auto text = read_file(configuration_file);
-  if (!text) return {};
+  if (!text) return {.family = family};
   const boost::json::value root =
       parse_kea_value(*text, [&](std::string_view path) -> std::expected<std::string, std::string> {
         if (is_file(path)) return std::string(file_placeholder);
         return read_file(path);
       });
-  const boost::json::value& server = member(root, "Dhcp4");
-  KeaSettings settings{.socket = unix_socket_in(server),
-                       .is_top_level = member(server, "subnet4").is_string()};
+  const boost::json::value& server = member(root, family.server);
+  KeaSettings settings{.family = family,
+                       .socket = unix_socket_in(server),
+                       .is_top_level = subnets_of(server).is_string()};
   read_other_subnets(server, settings);
   for (const auto& shared : list_at(server, "shared-networks"))
     read_other_subnets(shared, settings);

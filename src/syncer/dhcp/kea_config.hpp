@@ -15,9 +15,12 @@
 
 #include "ipam/model/address.hpp"
 #include "syncer/dhcp/kea_base.hpp"
+#include "transfer/export/kea_family.hpp"
 #include "transfer/rows/values.hpp"
 
 namespace syncer::dhcp {
+
+using transfer::dhcp::KeaFamily;
 
 // Parses Kea's dialect of JSON, with its includes. A text without a value gives null.
 std::expected<boost::json::value, std::string> parse_kea_text(std::string_view text,
@@ -36,6 +39,13 @@ std::optional<transfer::Range> parse_kea_pool(std::string_view text);
 // Returns whether an entry of "option-data" is the DHCP option "routers".
 bool names_routers(const boost::json::value& option);
 
+// Returns whether it has exactly the members that the export writes for a key dhcp.option.CODE.
+bool is_coded_option(const boost::json::value& option);
+
+// Returns the member "subnet4" or "subnet6" of a server or a shared network, or null.
+const boost::json::value& subnets_of(const boost::json::value& owner);
+ipam::Family family_of_subnet(const boost::json::value& subnet);
+
 // These two return an optional member of a Kea object, or an empty value.
 std::string_view string_at(const boost::json::value& object, std::string_view key);
 const boost::json::array& list_at(const boost::json::value& object, std::string_view key);
@@ -49,10 +59,11 @@ std::vector<const boost::json::value*> subnets_overlapping(const SubnetsByPrefix
                                                            ipam::Prefix prefix);
 
 struct KeaSettings {
+  KeaFamily family = transfer::dhcp::kea4;
   std::string socket = {};  // The name of the Unix control socket. It may be empty or relative.
   // The heartbeat interval of a high-availability pair. The initial value is Kea's default.
   std::chrono::milliseconds heartbeat{10'000};
-  // True if Kea includes the generated file as its global "subnet4" list, and not inside a shared
+  // True if Kea includes the generated file as its global list of subnets, and not inside a shared
   // network.
   bool is_top_level = false;
   // The subnets that are defined outside the generated file.
@@ -62,7 +73,7 @@ struct KeaSettings {
   // The client classes that depend on which member of a pair serves the client.
   std::set<std::string> member_classes = {};
   bool has_lease_file = true;  // False if the leases are in an SQL database.
-  // The value of "Dhcp4" on disk, without the generated file.
+  // The value of "Dhcp4" or "Dhcp6" on disk, without the generated file.
   boost::json::value configured = nullptr;
   // True if the members of a pair get new subnets by reloading in turn, and their version limits
   // rejected leases. The installer sets this, because the configuration does not show it.
@@ -77,6 +88,7 @@ const boost::json::value& enclosing_shared_network(const boost::json::value& con
 // the file that ipam generates. That file is skipped.
 KeaSettings read_kea_settings(const std::string& configuration_file,
                               const std::function<bool(std::string_view)>& is_file,
-                              const ReadFile& read_file);
+                              const ReadFile& read_file,
+                              const KeaFamily& family = transfer::dhcp::kea4);
 
 }  // namespace syncer::dhcp

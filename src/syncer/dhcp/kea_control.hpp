@@ -9,6 +9,7 @@
 #include "syncer/dhcp/kea_commands.hpp"
 #include "syncer/dhcp/processes.hpp"
 #include "syncer/dhcp/reload_timing.hpp"
+#include "syncer/dhcp/subnet_interfaces.hpp"
 
 namespace syncer::dhcp {
 
@@ -20,10 +21,15 @@ struct KeaStatus {
   std::optional<std::uint64_t> pid = {};
 };
 
-std::expected<KeaStatus, KeaError> read_kea_status(const std::string& socket);
+std::expected<KeaStatus, KeaError> read_kea_status(const std::string& socket,
+                                                   const KeaFamily& family);
 
-// Returns the value of "Dhcp4" in the response to config-get.
-std::expected<boost::json::value, KeaError> read_kea_configuration(const std::string& socket);
+// Returns the value of "Dhcp4" or "Dhcp6" in the response to config-get.
+std::expected<boost::json::value, KeaError> read_kea_configuration(const std::string& socket,
+                                                                   const KeaFamily& family);
+
+// Returns the interfaces of this machine, without the loopback interface.
+Interfaces read_interfaces();
 
 struct ReloadNeeded {
   std::string reason;

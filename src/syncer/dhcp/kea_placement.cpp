@@ -1,29 +1,19 @@
 #include "syncer/dhcp/kea_placement.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 
-#include "base/text.hpp"
+#include "syncer/dhcp/subnet_text.hpp"
 
 namespace syncer::dhcp {
 namespace {
 
-// Both writers begin each subnet, and nothing else, like this.
-constexpr std::string_view subnet_start = "\n  {";
-
-// The text is cut instead of written again, so that the other subnets keep their bytes.
 std::string without_subnets(std::string_view text, const std::set<std::size_t>& indexes) {
-  std::vector<std::string_view> kept;
-  const std::size_t first = text.find(subnet_start);
-  const std::size_t end = std::min(text.rfind("\n]"), text.size());
-  for (std::size_t at = first, index = 0; at < end; ++index) {
-    const std::size_t next = std::min(text.find(subnet_start, at + 1), end);
-    if (!indexes.contains(index)) kept.push_back(base::trim(text.substr(at, next - at), ","));
-    at = next;
-  }
-  return fmt::format("{}{}\n]\n", text.substr(0, first), fmt::join(kept, ","));
+  SubnetTexts texts = SubnetTexts::of(text);
+  for (const std::size_t index : indexes) texts.subnets.at(index).clear();
+  std::erase(texts.subnets, "");
+  return texts.joined();
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 #include "syncer/dhcp/kea_requirements.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
@@ -8,7 +9,7 @@
 
 #include "base/text.hpp"
 #include "client/json.hpp"
-#include "ipam/model/addresses/mac.hpp"
+#include "syncer/dhcp/kea_host.hpp"
 
 namespace syncer::dhcp {
 namespace {
@@ -22,10 +23,28 @@ bool has_interfaces(const boost::json::value& server, const KeaSettings& /*setti
   return !list_at(client::member(server, "interfaces-config"), "interfaces").empty();
 }
 
-bool identifies_by_mac(const boost::json::value& server, const KeaSettings& /*settings*/) {
+// DHCPv4 always needs MAC addresses. DHCPv6 needs only the identifiers that its hosts have.
+bool identifies_by(std::string_view type, const boost::json::value& server,
+                   const KeaSettings& settings) {
   const auto& names = client::member(server, "host-reservation-identifiers");
-  return names.is_null() || std::ranges::contains(client::elements_of(names),
-                                                  std::string_view("hw-address"), client::view_of);
+  if (names.is_null() || std::ranges::contains(client::elements_of(names), type, client::view_of))
+    return true;
+  if (!settings.family.is_ipv6()) return type != "hw-address";
+  const auto needs_it = [type](const boost::json::value& owner) {
+    for (const auto& subnet : client::elements_of(subnets_of(owner)))
+      for (const auto& host : list_at(subnet, "reservations"))
+        if (!string_at(host, type).empty()) return true;
+    return false;
+  };
+  return !needs_it(server) && std::ranges::none_of(list_at(server, "shared-networks"), needs_it);
+}
+
+bool identifies_by_mac(const boost::json::value& server, const KeaSettings& settings) {
+  return identifies_by("hw-address", server, settings);
+}
+
+bool identifies_by_duid(const boost::json::value& server, const KeaSettings& settings) {
+  return identifies_by("duid", server, settings);
 }
 
 // A subnet inherits the setting from its shared network, which inherits it from the server.
@@ -33,7 +52,7 @@ bool uses_reservations(const boost::json::value& server, const KeaSettings& sett
   static constexpr std::string_view key = "reservations-in-subnet";
   const auto uses_all = [&](const boost::json::value& owner) {
     const bool inherited = flag_at(owner, key, flag_at(server, key, true));
-    const SubnetsByPrefix subnets = subnets_by_prefix(list_at(owner, "subnet4"));
+    const SubnetsByPrefix subnets = subnets_by_prefix(client::elements_of(subnets_of(owner)));
     return std::ranges::all_of(subnets, [&](const auto& entry) {
       return flag_at(*entry.second, key, inherited) ||
              list_at(*entry.second, "reservations").empty() ||
@@ -73,8 +92,9 @@ bool uses_global_reservations(const boost::json::value& owner, bool inherited) {
   return flag_at(owner, "reservations-global", mode.empty() ? inherited : mode == "global");
 }
 
-std::string reservation_name(const boost::json::value& host) {
-  if (auto mac = ipam::parse_mac(string_at(host, "hw-address"))) return *std::move(mac);
+std::string reservation_name(const boost::json::value& host, ipam::Family family) {
+  if (const auto [type, value] = kea_host_of(family, host).identifier; !value.empty())
+    return type == "duid" ? "duid " + value : value;
   for (const char* const key : {"hw-address", "client-id", "duid", "circuit-id", "flex-id"})
     if (!string_at(host, key).empty()) return fmt::format("{} {}", key, string_at(host, key));
   return {};
@@ -86,12 +106,15 @@ struct Requirement {
   std::string_view message;
 };
 
-constexpr std::array<Requirement, 7> kea_requirements{{
+constexpr std::array<Requirement, 8> kea_requirements{{
     {Purpose::serving, has_interfaces,
      R"(Kea listens on no interface. List one in "interfaces-config", and restart Kea)"},
     {Purpose::serving, identifies_by_mac,
      R"(Kea ignores reservations for MAC addresses. Add "hw-address" to )"
      R"("host-reservation-identifiers", and restart Kea)"},
+    {Purpose::serving, identifies_by_duid,
+     R"(Kea ignores reservations for DUIDs. Add "duid" to "host-reservation-identifiers", and )"
+     "restart Kea"},
     {Purpose::serving, uses_reservations,
      R"(Kea ignores the reservations of a subnet. Set "reservations-in-subnet": true, and )"
      "restart Kea"},
@@ -130,17 +153,23 @@ std::vector<RivalReservation> rival_reservations(std::string_view file,
   std::erase_if(subnets, [inherited](const auto& entry) {
     return !uses_global_reservations(*entry.second, inherited);
   });
+  if (subnets.empty()) return {};
+  const ipam::Family family = subnets.begin()->first.base.family;
   std::set<std::string> planned;
   for (const auto& entry : subnets)
     for (const auto& host : list_at(*entry.second, "reservations"))
-      planned.insert(reservation_name(host));
+      planned.insert(reservation_name(host, family));
+  const auto is_in_subnet = [&](const std::string& text) {
+    const auto address = parse_kea_prefix(fmt::format("{}/{}", text, ipam::bits_of(family)));
+    return address && !subnets_overlapping(subnets, *address).empty();
+  };
   std::vector<RivalReservation> rivals;
   for (const auto& host : list_at(configured, "reservations")) {
-    std::string name = reservation_name(host);
+    std::string name = reservation_name(host, family);
     const bool is_planned = planned.contains(name);
-    const auto address = parse_kea_prefix(fmt::format("{}/32", string_at(host, "ip-address")));
-    if (!is_planned && (!address || subnets_overlapping(subnets, *address).empty())) continue;
-    if (address) name += fmt::format(" ({})", string_at(host, "ip-address"));
+    const std::vector<std::string> addresses = kea_host_of(family, host).addresses;
+    if (!is_planned && std::ranges::none_of(addresses, is_in_subnet)) continue;
+    if (!addresses.empty()) name += fmt::format(" ({})", fmt::join(addresses, ", "));
     rivals.push_back(
         {name, fmt::format("{}. Move it into its subnet in the --base file, or delete it",
                            is_planned ? "is overridden by ipam's host, and outlasts its release"

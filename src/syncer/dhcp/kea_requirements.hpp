@@ -24,8 +24,8 @@ enum class Purpose : std::uint8_t {
 };
 
 // The error describes the bad settings for one purpose, with their remedies. `server` is a value of
-// "Dhcp4". For `serving`, pass that of the running Kea. Otherwise pass the one on disk, which a
-// reload applies together with the change.
+// "Dhcp4" or "Dhcp6". For `serving`, pass that of the running Kea. Otherwise pass the one on disk,
+// which a reload applies together with the change.
 std::expected<void, std::string> check_settings(Purpose purpose, const boost::json::value& server,
                                                 const KeaSettings& settings);
 

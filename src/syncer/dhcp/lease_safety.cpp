@@ -36,13 +36,14 @@ std::expected<void, std::string> check_pools(const boost::json::array& wanted,
     return classes.size() == 1 && settings.member_classes.contains(*classes.begin());
   };
   for (const auto& subnet : wanted)
-    for (const auto& pool : list_at(subnet, "pools"))
-      if (!has_one_member(pool) && !has_one_member(subnet))
-        return std::unexpected(fmt::format(
-            "both members of the load-balancing pair would use the pool {}, and could lease one "
-            "address to two clients. Use the mode hot-standby, or create one pool for each member "
-            "and give it \"client-class\": \"HA_<name of the member>\" in a --base file",
-            string_at(pool, "pool")));
+    for (const auto& [list, name] : {std::pair("pools", "pool"), {"pd-pools", "prefix"}})
+      for (const auto& pool : list_at(subnet, list))
+        if (!has_one_member(pool) && !has_one_member(subnet))
+          return std::unexpected(fmt::format(
+              "both members of the load-balancing pair would use the pool {}, and could lease one "
+              "address to two clients. Use the mode hot-standby, or create one pool for each "
+              "member and give it \"client-class\": \"HA_<name of the member>\" in a --base file",
+              string_at(pool, name)));
   return {};
 }
 
@@ -50,7 +51,9 @@ std::optional<std::string> changed_subnet_id(const boost::json::array& present,
                                              const boost::json::array& wanted) {
   const SubnetsByPrefix after = subnets_by_prefix(wanted);
   for (const auto& [prefix, before] : subnets_by_prefix(present)) {
-    if (list_at(*before, "pools").empty() && list_at(*before, "reservations").empty()) continue;
+    if (list_at(*before, "pools").empty() && list_at(*before, "pd-pools").empty() &&
+        list_at(*before, "reservations").empty())
+      continue;
     const auto has_same_id = [old = before](const boost::json::value* subnet) {
       return client::member(*old, "id") == client::member(*subnet, "id");
     };
@@ -60,7 +63,7 @@ std::optional<std::string> changed_subnet_id(const boost::json::array& present,
       return client::whole_number_of(client::member(*subnet, "id")).value_or(0);
     };
     if (id_of(before) == 0 && after.contains(prefix) &&
-        id_of(after.at(prefix)) != prefix.base.value)
+        id_of(after.at(prefix)) != transfer::dhcp::derived_subnet_id(prefix))
       continue;
     // The entries of a base file may overlap each other, which is no change.
     if (after.contains(prefix) && has_same_id(after.at(prefix))) continue;
@@ -83,8 +86,10 @@ std::expected<void, std::string> check_subnet_ids(const boost::json::array& pres
   if (!change) return {};
   std::string remedy = settings_fit.error_or("A reload cannot correct the leases of a pair");
   if (!settings.has_lease_file)
-    remedy = "Stop Kea, run the command with --once --force, correct subnet_id in the table "
-             "lease4, and start Kea";
+    remedy = fmt::format(
+        "Stop Kea, run the command with --once --force, correct subnet_id in the "
+        "table {}, and start Kea",
+        settings.family.lease_table);
   else if (settings.is_paired)
     remedy += ". To apply the change, stop both members of the pair, run the command with --once "
               "--force on each, and start them";

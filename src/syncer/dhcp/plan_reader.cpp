@@ -7,18 +7,20 @@
 
 #include "base/try.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
+#include "ipam/model/addresses/duid.hpp"
 #include "ipam/model/addresses/mac.hpp"
 #include "ipam/model/model.hpp"
+#include "syncer/dhcp/kea_config.hpp"
 #include "syncer/follow/database_guard.hpp"
 #include "syncer/follow/required_fields.hpp"
 
 namespace syncer::dhcp {
 namespace {
 
-// One request filters by at most this many MAC addresses, which keeps the request line short enough
-// for any proxy.
-constexpr std::size_t macs_per_request = 50;
-constexpr std::size_t identifiers_per_request = 20;  // They are longer than MAC addresses.
+// One request filters by at most this many addresses, which keeps the request line short enough for
+// any proxy.
+constexpr std::size_t addresses_per_request = 50;
+constexpr std::size_t identifiers_per_request = 20;  // They can be longer than addresses.
 constexpr int history_gone_status = 410;
 
 }  // namespace
@@ -151,16 +153,22 @@ std::expected<std::set<FileHost>, std::string> PlanReader::ended_leases(
     const std::vector<FileHost>& hosts) {
   std::set<FileHost> ended;
   std::set<FileHost> seen;
-  for (std::size_t first = 0; first < hosts.size(); first += macs_per_request) {
+  for (std::size_t first = 0; first < hosts.size(); first += addresses_per_request) {
     cli::Query query{{"all", "true"}, {"sort", "-id"}};
-    for (std::size_t i = first; i < std::min(hosts.size(), first + macs_per_request); ++i)
-      query.emplace_back("mac", hosts[i].mac);
+    for (std::size_t i = first; i < std::min(hosts.size(), first + addresses_per_request); ++i)
+      if (ipam::parse_address(hosts[i].address)) query.emplace_back("within", hosts[i].address);
+    if (query.back().first != "within") continue;
     const auto allocations = list("/allocations", std::move(query));
     if (!allocations) return std::unexpected(allocations.error().message);
     for (const boost::json::value& allocation : *allocations) {
       RequiredFields fields(allocation);
-      const FileHost host{ipam::parse_mac(fields.text("mac")).value_or(""),
-                          std::string(fields.text("ip"))};
+      FileHost host{.identifier = {}, .address = std::string(fields.text("ip"))};
+      if (host.address.contains(':'))
+        host.identifier =
+            ipam::parse_duid(string_at(client::member(allocation, "metadata"), ipam::duid_key))
+                .value_or("");
+      if (host.identifier.empty())
+        host.identifier = ipam::parse_mac(fields.text_or_null("mac").value_or("")).value_or("");
       const bool has_ended = fields.text("status") != "allocated";
       const bool is_lease = fields.text_or_null("expires_at").has_value();
       if (const auto& error = fields.error()) return std::unexpected(*error);
@@ -169,11 +177,6 @@ std::expected<std::set<FileHost>, std::string> PlanReader::ended_leases(
     }
   }
   return ended;
-}
-
-std::expected<std::set<ipam::Prefix>, std::string> PlanReader::ipv6_networks(
-    const std::string& tag) {
-  return prefixes_of({{"within", "::/0"}, {"tag", tag}});
 }
 
 std::expected<std::set<ipam::Prefix>, std::string> PlanReader::prefixes_of(cli::Query query) {

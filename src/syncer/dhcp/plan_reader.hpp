@@ -35,8 +35,6 @@ class PlanReader {
   std::expected<void, std::string> check_history(const PlanBookmark& bookmark,
                                                  std::uint64_t revision);
 
-  std::expected<std::set<ipam::Prefix>, std::string> ipv6_networks(const std::string& tag);
-
  private:
   std::expected<std::string, cli::CommandError> newest_allocation_at(std::uint64_t revision);
   std::expected<boost::json::array, cli::CommandError> list(std::string_view path,

@@ -13,6 +13,7 @@
 #include "syncer/dhcp/config_text.hpp"
 #include "syncer/dhcp/kea_placement.hpp"
 #include "syncer/dhcp/kea_requirements.hpp"
+#include "syncer/dhcp/subnet_interfaces.hpp"
 #include "syncer/dhcp/sync_state.hpp"
 
 namespace syncer::dhcp {
@@ -39,8 +40,13 @@ class Proposer {
     const bool is_earlier = !is_current && (has_state || is_merged_file(true));
     Proposal proposal{.text = exported,
                       .is_takeover = !is_current && !is_earlier && !is_exported_file(present_)};
+    const std::vector<std::string> of_options = screen_options(proposal);
     if (options_.base_file) TRY_VOID(add_base(proposal, is_earlier && !options_.is_forced));
+    proposal.warnings.append_range(of_options);
     place(proposal);
+    if (server_.family().is_ipv6())
+      proposal.warnings.append_range(
+          add_interfaces(proposal.text, present_, read_interfaces(), settings_));
     if (options_.base_file && proposal.text != present_) check_new_subnets(proposal, exported);
     if (!around_.dhcpd.empty()) check_declared_hosts(proposal);
     proposal.allows_boot_settings = options_.has_boot_settings && may_boot(proposal, state);
@@ -55,7 +61,7 @@ class Proposer {
         if (one.is_loss && one.is_certain)
           proposal.changes.push_back(one.object + ' ' + one.change);
     }
-    if (server_.format == transfer::ExportFormat::kea) check_main_configuration(proposal);
+    if (server_.is_kea()) check_main_configuration(proposal);
     return proposal;
   }
 
@@ -70,8 +76,9 @@ class Proposer {
     if (options_.base_file) {
       TRY(base_text_, read_file(*options_.base_file));
     }
-    if (server_.format == transfer::ExportFormat::kea) {
-      settings_ = read_kea_settings(server_.configuration, around_.is_file, read_file);
+    if (server_.is_kea()) {
+      settings_ =
+          read_kea_settings(server_.configuration, around_.is_file, read_file, server_.family());
       around_.kea = settings_.configured;
     }
     if (server_.configuration.empty()) return {};
@@ -80,6 +87,18 @@ class Proposer {
     if (!text && options_.is_dry_run) return std::unexpected(text.error());
     if (text && server_.format == transfer::ExportFormat::dhcpd) around_.dhcpd = *text;
     return {};
+  }
+
+  std::vector<std::string> screen_options(Proposal& proposal) const {
+    if (!server_.is_kea() || options_.screen == nullptr) return {};
+    OptionScreen::Check check;
+    if (!options_.is_dry_run)
+      check = [this](const std::string& subnets) {
+        return check_subnet_list(server_, settings_, subnets);
+      };
+    ScreenedOptions screened = options_.screen->screen(proposal.text, present_, settings_, check);
+    proposal.text = std::move(screened.text);
+    return std::move(screened.warnings);
   }
 
   std::expected<MergedSubnets, std::string> merge(std::string_view subnets,
@@ -94,8 +113,7 @@ class Proposer {
   // Returns whether the state shows that ipam wrote the present file. The state can be left from an
   // earlier takeover, so it counts only for Kea, whose file has no header.
   bool vouches_for_file(const SyncState& state) const {
-    if (server_.format != transfer::ExportFormat::kea || is_missing(server_.file + ".state"))
-      return false;
+    if (!server_.is_kea() || is_missing(server_.file + ".state")) return false;
     // A first reload that failed leaves its time in the state, and restores the former file.
     if (state.reloaded_ms && !state.bookmark && !state.has_all_base_settings) return false;
     // A takeover begins with two equal files, but a person can also copy ipam's file to the base.
@@ -111,7 +129,9 @@ class Proposer {
   }
 
   bool survives_merge(bool uses_rules_of_1_6) const {
-    const auto again = merge(present_, uses_rules_of_1_6);
+    auto again = merge(present_, uses_rules_of_1_6);
+    if (again && server_.family().is_ipv6())
+      add_interfaces(again->text, present_, read_interfaces(), settings_);
     return again && again->text == present_;
   }
 
@@ -195,7 +215,8 @@ class Proposer {
     for (const RivalReservation& rival : rival_reservations(proposal.text, around_.kea))
       found.push_back({"global reservation " + rival.name, rival.problem});
     if (!around_.kea.is_object() && proposal.is_takeover && !present_.empty())
-      found.push_back({server_.configuration, "cannot be parsed. Check it with `kea-dhcp4 -t`"});
+      found.push_back({server_.configuration, fmt::format("cannot be parsed. Check it with `{} -t`",
+                                                          server_.family().program)});
     if (proposal.is_takeover)
       proposal.differences.insert(proposal.differences.begin(), found.begin(), found.end());
     else

@@ -1,5 +1,6 @@
 // Turns an export into the file that a round proposes, and compares it with the present file. This
-// code reads the DHCP server's files and changes none, so a dry run uses it too.
+// code reads the DHCP server's files and changes none, so a dry run uses it too. Outside a dry run,
+// it also runs Kea's checker on new options.
 #pragma once
 
 #include <optional>
@@ -9,6 +10,7 @@
 #include "syncer/dhcp/comparison/differences.hpp"
 #include "syncer/dhcp/installer.hpp"
 #include "syncer/dhcp/kea_base.hpp"
+#include "syncer/dhcp/option_screen.hpp"
 
 namespace syncer::dhcp {
 
@@ -19,6 +21,7 @@ struct ProposalOptions {
   bool is_dry_run = false;
   bool is_first_round = false;     // True until a round of this process has succeeded.
   bool has_boot_settings = false;  // True if the export was made with that parameter.
+  OptionScreen* screen = nullptr;  // If this is null, Kea gets all options of the export.
 };
 
 struct Proposal {

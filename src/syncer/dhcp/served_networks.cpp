@@ -49,7 +49,7 @@ bool ServedNetworks::may_have_joined(const std::string& id, const Known& known) 
   const boost::json::value network = client::parse_or_null(*body);
   const auto prefix = ipam::parse_prefix(network_field(network, "cidr"));
   if (!prefix) return true;
-  if (network_field(network, "vrf_id") != known.vrf_id) return false;
+  if (network_field(network, "vrf_id") != known.vrf_id || !all_.contains(*prefix)) return false;
   for (const boost::json::value& tag : client::elements_of(client::member(network, "tags")))
     if (client::view_of(tag) == tag_) return true;
   return std::ranges::any_of(known.tagged, [own = *prefix](const ipam::Prefix& tagged) {
@@ -59,7 +59,7 @@ bool ServedNetworks::may_have_joined(const std::string& id, const Known& known) 
 
 std::optional<ServedNetworks::Known> ServedNetworks::read() {
   Known known;
-  const auto tagged = list({{"tag", tag_}}, known);
+  const auto tagged = list({{"tag", tag_}, {"within", ipam::to_string(all_)}}, known);
   if (!tagged || tagged->empty()) return std::nullopt;
   known.vrf_id = network_field(tagged->front(), "vrf_id");
   for (const boost::json::value& network : *tagged) {

@@ -19,8 +19,8 @@ namespace syncer::dhcp {
 class ServedNetworks {
  public:
   // `client` outlives this object. `vrf` is a name or an id.
-  ServedNetworks(cli::Client& client, std::string vrf, std::string tag)
-      : client_(client), vrf_(std::move(vrf)), tag_(std::move(tag)) {}
+  ServedNetworks(cli::Client& client, std::string vrf, std::string tag, ipam::Family family)
+      : client_(client), vrf_(std::move(vrf)), tag_(std::move(tag)), all_{{family, 0}, 0} {}
 
   // Reads the networks unless they are known. Call this before each export.
   void update();
@@ -46,6 +46,7 @@ class ServedNetworks {
   cli::Client& client_;
   const std::string vrf_;
   const std::string tag_;
+  const ipam::Prefix all_;  // All addresses of the family that the DHCP server serves.
   std::optional<Known> known_;
 };
 

@@ -6,13 +6,18 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <ranges>
 #include <set>
 
+#include "base/text.hpp"
 #include "base/try.hpp"
 #include "ipam/model/addresses/mac.hpp"
 #include "syncer/dhcp/kea_config.hpp"
+#include "syncer/dhcp/kea_host.hpp"
 #include "transfer/dhcp/kea_settings.hpp"
+#include "transfer/export/dhcp_options.hpp"
 #include "transfer/export/dhcp_writer.hpp"
+#include "transfer/export/kea_family.hpp"
 #include "transfer/rows/range_set.hpp"
 #include "transfer/rows/values.hpp"
 
@@ -128,13 +133,45 @@ bool inherits_router(const KeaNodes& levels, const KeaNode& entry, const ipam::P
 
 // Returns whether the nearest level that has the setting gives it the planned value. A copy in the
 // subnet would then only override the values of client classes.
-bool inherits_setting(const KeaNodes& levels, const KeaSetting& planned) {
+bool inherits_setting(const KeaNodes& levels, const KeaSetting& planned, ipam::Family family) {
   for (const KeaNode* const level : levels) {
-    std::vector<KeaSetting> found = kea_settings_of(*level);
+    std::vector<KeaSetting> found = kea_settings_of(*level, family);
     std::erase_if(found, [&](const KeaSetting& one) { return one.kind != planned.kind; });
     if (!found.empty()) return std::ranges::contains(found, planned.value, &KeaSetting::value);
   }
   return false;
+}
+
+bool is_lease_timer(const KeaNode* member) {
+  return std::ranges::contains(transfer::dhcp::ipv6_lease_timers | std::views::keys, member->key);
+}
+
+// Returns the code of an option in the top-level space, or 0. The configuration can define names.
+std::uint64_t code_of_option(const KeaNode& option, const KeaNodes& levels, ipam::Family family) {
+  const auto is_top_level = [family](const KeaNode& one) {
+    return is_one_of(one.text_of("space"), {"", transfer::dhcp::kea_family(family).option_space});
+  };
+  if (!is_top_level(option)) return 0;
+  std::string code = option.text_of("code");
+  for (const KeaNode* const level : levels)
+    for (const KeaNode* const definition : kea_elements(*level, "option-def"))
+      if (code.empty() && is_top_level(*definition) &&
+          definition->text_of("name") == option.text_of("name"))
+        code = definition->text_of("code");
+  return base::parse_integer<std::uint64_t>(code).value_or(
+      transfer::dhcp::standard_option_code(family, option.text_of("name")).value_or(0));
+}
+
+KeaHost host_of_node(const KeaNode& host, ipam::Family family) {
+  const std::string single = host.text_of("ip-address");
+  std::vector<std::string_view> addresses{single};
+  for (const KeaNode* const one : kea_elements(host, "ip-addresses"))
+    addresses.push_back(one->text);
+  return kea_host_of(family, host.text_of("hw-address"), host.text_of("duid"), addresses);
+}
+
+bool is_address_member(const KeaNode* member) {
+  return is_one_of(member->key, {"ip-address", "ip-addresses"});
 }
 
 bool is_host_identifier(std::string_view key) {
@@ -148,7 +185,7 @@ bool is_boot_member(const KeaNode* member) {
 
 bool is_host_setting(const KeaNode* member) {
   return is_filled(member) && member->text != "0.0.0.0" && !is_host_identifier(member->key) &&
-         !is_note_member(member) && !is_one_of(member->key, {"ip-address", "hostname"});
+         !is_note_member(member) && !is_address_member(member) && member->key != "hostname";
 }
 
 std::string identifier_of_host(const KeaNode& host) {
@@ -196,7 +233,8 @@ KeaNodes kea_elements(const KeaNode& owner, std::string_view key) {
   return elements;
 }
 
-std::optional<HostIdentifier> unexported_identifier_of(const KeaNode& host) {
+std::optional<HostIdentifier> unexported_identifier_of(const KeaNode& host, ipam::Family family) {
+  if (host_of_node(host, family).identifier.type == "duid") return std::nullopt;
   const auto found = std::ranges::find_if(host.children, is_host_identifier, &KeaNode::key);
   if (found == host.children.end() || (*found)->text.empty()) return std::nullopt;
   if ((*found)->key != "hw-address") return HostIdentifier((*found)->key, (*found)->text);
@@ -290,7 +328,9 @@ void SubnetMerger::keep_id(KeaNode& subnet, const std::optional<ipam::Prefix>& p
 // and a router outside the new prefix.
 void SubnetMerger::drop_outdated_options(const KeaNode& entry, KeaNode& owner,
                                          const ipam::Prefix& prefix) {
-  if (parse_kea_prefix(entry.text_of("subnet")) == prefix) return;
+  if (prefix.base.family != ipam::Family::ipv4 ||
+      parse_kea_prefix(entry.text_of("subnet")) == prefix)
+    return;
   KeaNodes options = kea_elements(owner, "option-data");
   const auto is_outdated = [&](const KeaNode* option) {
     return is_kea_option(*option, "subnet-mask", "1") ||
@@ -306,34 +346,67 @@ void SubnetMerger::drop_outdated_options(const KeaNode& entry, KeaNode& owner,
 
 void SubnetMerger::add_planned_settings(KeaNode& subnet, const KeaNode& planned,
                                         const ipam::Prefix& prefix) {
-  const auto warn_of_difference = [&](std::string_view name, std::string_view in_plan) {
-    warn(subnet, fmt::format("has its own {}, which is used instead of {} in the address plan. "
-                             "Remove it from the entry to use the plan's value",
-                             name, in_plan));
-  };
+  const ipam::Family family = prefix.base.family;
   KeaNodes options = kea_elements(subnet, "option-data");
   const std::size_t own_count = options.size();
   for (const KeaNode* const option : router_options_of(planned)) {
     const auto own = std::ranges::find_if(options, is_router_option);
     const std::string gateway = option->text_of("data");
     if (own != options.end()) {
-      if (!lists_gateway(*own, gateway)) warn_of_difference("router", "the gateway");
+      if (!lists_gateway(*own, gateway)) warn_of_difference(subnet, "router", "the gateway");
     } else if (!inherits_router(facts_.outer_levels, subnet, prefix, gateway)) {
       options.push_back(option);
     }
   }
-  const std::vector<KeaSetting> own_settings = kea_settings_of(subnet);
-  for (const KeaSetting& setting : kea_settings_of(planned)) {
+  const std::vector<KeaSetting> own_settings = kea_settings_of(subnet, family);
+  const bool has_timers =
+      family == ipam::Family::ipv6 && std::ranges::any_of(subnet.children, is_lease_timer);
+  for (const KeaSetting& setting : kea_settings_of(planned, family)) {
+    const transfer::dhcp::KeaName& kea = setting.kind->in_kea(family);
+    const bool is_lease = setting.kind->setting == transfer::dhcp::Setting::lease;
     const auto own = std::ranges::find(own_settings, setting.kind, &KeaSetting::kind);
     if (own != own_settings.end()) {
-      if (own->value != setting.value)
-        warn_of_difference(setting.kind->kea_name, setting.kind->key);
-    } else if (!inherits_setting(facts_.outer_levels, setting)) {
-      (setting.kind->option_code.empty() ? subnet.children : options).push_back(setting.node);
+      if (own->value != setting.value) warn_of_difference(subnet, kea.name, setting.kind->key);
+    } else if (inherits_setting(facts_.outer_levels, setting, family)) {
+      continue;
+    } else if (is_lease && has_timers) {
+      warn_of_difference(subnet, "lifetime or timer", setting.kind->key);
+    } else {
+      (kea.option_code.empty() ? subnet.children : options).push_back(setting.node);
+      if (is_lease)
+        subnet.children.append_range(planned.children | std::views::filter(is_lease_timer));
     }
   }
+  add_coded_options(options, subnet, planned, family);
   if (options.size() > own_count)
     put_kea_member(subnet, make_list("option-data", std::move(options)));
+}
+
+// Adds the options of the keys dhcp.option.CODE that the entry lacks. Only these have a code.
+void SubnetMerger::add_coded_options(KeaNodes& options, const KeaNode& subnet,
+                                     const KeaNode& planned, ipam::Family family) {
+  const KeaNodes own = kea_elements(subnet, "option-data");
+  const auto code_of = [&](const KeaNode* option) {
+    return code_of_option(*option, facts_.outer_levels, family);
+  };
+  for (const KeaNode* const option : kea_elements(planned, "option-data")) {
+    if (option->text_of("csv-format").empty() || !option->text_of("name").empty()) continue;
+    const std::string code = option->text_of("code");
+    if (!transfer::dhcp::parse_option_code(family, code) || code_of(option) == 0) continue;
+    const auto same = std::ranges::find(own, code_of(option), code_of);
+    if (same == own.end())
+      options.push_back(option);
+    else if ((*same)->text_of("data") != option->text_of("data"))
+      warn_of_difference(subnet, "option " + code,
+                         std::string(transfer::dhcp::option_key_prefix) + code);
+  }
+}
+
+void SubnetMerger::warn_of_difference(const KeaNode& entry, std::string_view name,
+                                      std::string_view in_plan) {
+  warn(entry, fmt::format("has its own {}, which is used instead of {} in the address plan. "
+                          "Remove it from the entry to use the plan's value",
+                          name, in_plan));
 }
 
 // Copies the settings of the pools of the base file's `entry` to the pools of the `planned`
@@ -404,7 +477,9 @@ void SubnetMerger::add_pools_of_hosts(KeaNodes& pools, const KeaNode& entry, con
     if (const auto range = parse_kea_pool(pool->text_of("pool"))) (void)pooled.add(*range);
   std::set<ipam::Address> served;
   for (const KeaNode* const host : hosts)
-    if (const auto ip = ipam::parse_address(host->text_of("ip-address"))) served.insert(*ip);
+    if (const auto ip =
+            ipam::parse_address(host_of_node(*host, prefix.base.family).first_address()))
+      served.insert(*ip);
   for (const KeaNode* const source : kea_elements(entry, "pools")) {
     const auto range = parse_kea_pool(source->text_of("pool"));
     if (!range || std::ranges::none_of(source->children, affects_hosts)) continue;
@@ -423,7 +498,7 @@ void SubnetMerger::add_pools_of_hosts(KeaNodes& pools, const KeaNode& entry, con
 // is not yet `taken` by another host.
 std::optional<KeaNode> SubnetMerger::identified_host(const KeaNode& own, const ipam::Prefix& prefix,
                                                      std::set<std::string>& taken) {
-  const auto identifier = unexported_identifier_of(own);
+  const auto identifier = unexported_identifier_of(own, prefix.base.family);
   if (!identifier) return std::nullopt;
   for (auto [one, end] = facts_.allocations.equal_range(*identifier); one != end; ++one) {
     const MergeFacts::Allocation& allocation = one->second;
@@ -433,7 +508,9 @@ std::optional<KeaNode> SubnetMerger::identified_host(const KeaNode& own, const i
     for (const KeaNode* const member : own.children)
       if (is_host_identifier(member->key) || (is_boot_member(member) && is_host_setting(member)))
         put_kea_member(host, member);
-    put_kea_member(host, make_string("ip-address", address));
+    put_kea_member(host, prefix.base.family == ipam::Family::ipv6
+                             ? make_list("ip-addresses", {make_string("", address)})
+                             : make_string("ip-address", address));
     if (transfer::dhcp::is_safe_hostname(allocation.hostname))
       put_kea_member(host, make_string("hostname", allocation.hostname));
     return host;
@@ -443,13 +520,13 @@ std::optional<KeaNode> SubnetMerger::identified_host(const KeaNode& own, const i
 
 // Copies the settings of the base file's host `own` to a `host` of the `planned` subnet. A name or
 // a boot setting is copied only if the address plan agrees with it or cannot express it.
-void SubnetMerger::copy_host_settings(KeaNode& host, const KeaNode& own,
-                                      const KeaNode& planned) const {
+void SubnetMerger::copy_host_settings(KeaNode& host, const KeaNode& own, const KeaNode& planned,
+                                      ipam::Family family) const {
   for (const KeaNode* const member : own.children)
     if (is_host_setting(member) && !is_boot_member(member)) put_kea_member(host, member);
   if (facts_.uses_rules_of_1_6) return;
   // A host's value overrides that of a client class, whereas the same value in the subnet does not.
-  for (const KeaSetting& setting : kea_settings_of(own)) {
+  for (const KeaSetting& setting : kea_settings_of(own, family)) {
     const KeaNode* const member = setting.node;
     if (is_boot_member(member) && is_host_setting(member) && host.text_of(member->key).empty() &&
         (!setting.value || member->text == planned.text_of(member->key)))
@@ -476,16 +553,20 @@ void SubnetMerger::copy_host_settings(KeaNode& host, const KeaNode& own,
 KeaNodes SubnetMerger::merge_hosts(const KeaNode& entry, const KeaNode& planned,
                                    const ipam::Prefix& prefix) {
   KeaNodes hosts = kea_elements(planned, "reservations");
-  std::map<std::string, std::size_t> index_by_mac;
-  for (std::size_t i = 0; i < hosts.size(); ++i) index_by_mac[hosts[i]->text_of("hw-address")] = i;
+  const ipam::Family family = prefix.base.family;
+  std::map<KeaHost::Identifier, std::size_t> indexes;
   std::set<std::string> taken;
-  for (const KeaNode* const host : hosts) taken.insert(host->text_of("ip-address"));
+  for (std::size_t i = 0; i < hosts.size(); ++i) {
+    const KeaHost host = host_of_node(*hosts[i], family);
+    if (!host.identifier.value.empty()) indexes[host.identifier] = i;
+    taken.insert(host.first_address());
+  }
   std::vector<std::string> unserved;
   for (const KeaNode* const own : kea_elements(entry, "reservations")) {
-    const auto mac = ipam::parse_mac(own->text_of("hw-address"));
-    const auto match = mac ? index_by_mac.find(*mac) : index_by_mac.end();
-    const bool has_address = !is_one_of(own->text_of("ip-address"), {"", "0.0.0.0"});
-    const bool is_planned = match != index_by_mac.end();
+    const KeaHost listed = host_of_node(*own, family);
+    const auto match = indexes.find(listed.identifier);
+    const bool has_address = !listed.addresses.empty();
+    const bool is_planned = match != indexes.end();
     const std::string identifier = identifier_of_host(*own);
     std::optional<KeaNode> host;
     if (is_planned)
@@ -493,23 +574,23 @@ KeaNodes SubnetMerger::merge_hosts(const KeaNode& entry, const KeaNode& planned,
     else if (has_address)
       host = identified_host(*own, prefix, taken);
     if (!host && !is_blocked_host(own) && (has_address || identifier.empty())) {
-      // A host with a MAC address was released, moved or replaced on purpose, so it is reported
-      // only if it leaves settings behind.
+      // A host that ipam could export was released, moved or replaced on purpose, so it is
+      // reported only if it leaves settings behind.
       std::vector<std::string> keys;
       for (const KeaNode* const member : own->children)
         if (is_host_setting(member) && !is_boot_member(member)) keys.push_back(member->key);
       if (!keys.empty())
         unserved.push_back(fmt::format("{} with {}", identifier, fmt::join(keys, " and ")));
-      else if (!mac)
+      else if (listed.identifier.value.empty())
         unserved.push_back(identifier);
       continue;
     }
     if (host) {
-      copy_host_settings(*host, *own, planned);
+      copy_host_settings(*host, *own, planned, family);
     } else {
       host = KeaNode{.kind = KeaNode::Kind::map};
       for (const KeaNode* const member : own->children)
-        if (is_filled(member) && member->key != "ip-address") put_kea_member(*host, member);
+        if (is_filled(member) && !is_address_member(member)) put_kea_member(*host, member);
     }
     drop_outdated_options(entry, *host, prefix);
     (is_planned ? hosts[match->second] : hosts.emplace_back()) = make(*std::move(host));
@@ -517,10 +598,13 @@ KeaNodes SubnetMerger::merge_hosts(const KeaNode& entry, const KeaNode& planned,
   if (const std::size_t count = unserved.size(); count > 0) {
     constexpr std::size_t named_hosts_max = 5;
     unserved.resize(std::min(count, named_hosts_max));
-    warn(entry, fmt::format("has hosts that are left out, because the subnet has no allocation "
-                            "with their identifier: {} ({} in all). Make each host's hw-address in "
-                            "the base file the MAC address of its allocation, or remove the host",
-                            fmt::join(unserved, ", "), count));
+    warn(entry,
+         fmt::format("has hosts that are left out, because the subnet has no allocation "
+                     "with their identifier: {} ({} in all). Make each host's {} in "
+                     "the base file the {} of its allocation, or remove the host",
+                     fmt::join(unserved, ", "), count,
+                     family == ipam::Family::ipv6 ? "identifier" : "hw-address",
+                     family == ipam::Family::ipv6 ? "DUID or else MAC address" : "MAC address"));
   }
   return hosts;
 }

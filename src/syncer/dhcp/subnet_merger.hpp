@@ -38,7 +38,7 @@ KeaNodes kea_elements(const KeaNode& owner, std::string_view key);
 using HostIdentifier = std::pair<std::string, std::string>;
 
 // Returns the metadata that an import gives this host if the export cannot write its identifier.
-std::optional<HostIdentifier> unexported_identifier_of(const KeaNode& host);
+std::optional<HostIdentifier> unexported_identifier_of(const KeaNode& host, ipam::Family family);
 
 // What the merge depends on besides the export and the base file.
 struct MergeFacts {
@@ -75,6 +75,9 @@ class SubnetMerger {
   Merged merge_subnet(const KeaNode& entry, const KeaNode& planned, const ipam::Prefix& prefix);
   void drop_outdated_options(const KeaNode& entry, KeaNode& owner, const ipam::Prefix& prefix);
   void add_planned_settings(KeaNode& subnet, const KeaNode& planned, const ipam::Prefix& prefix);
+  void add_coded_options(KeaNodes& options, const KeaNode& subnet, const KeaNode& planned,
+                         ipam::Family family);
+  void warn_of_difference(const KeaNode& entry, std::string_view name, std::string_view in_plan);
   void keep_id(KeaNode& subnet, const std::optional<ipam::Prefix>& prefix);
   std::expected<KeaNodes, std::string> merge_pools(const KeaNode& entry, const KeaNode& planned,
                                                    const ipam::Prefix& prefix);
@@ -83,7 +86,8 @@ class SubnetMerger {
   KeaNodes merge_hosts(const KeaNode& entry, const KeaNode& planned, const ipam::Prefix& prefix);
   std::optional<KeaNode> identified_host(const KeaNode& own, const ipam::Prefix& prefix,
                                          std::set<std::string>& taken);
-  void copy_host_settings(KeaNode& host, const KeaNode& own, const KeaNode& planned) const;
+  void copy_host_settings(KeaNode& host, const KeaNode& own, const KeaNode& planned,
+                          ipam::Family family) const;
   const KeaNode* make_string(std::string_view key, std::string text);
   const KeaNode* make(KeaNode node) { return &made_.emplace_back(std::move(node)); }
   const KeaNode* make_list(std::string_view key, KeaNodes elements);

@@ -44,11 +44,10 @@ std::string serialized(const KeaNode& node) {
   return is_map ? "{" + members + "}" : "[" + members + "]";
 }
 
-// Returns whether the server or shared network contains an IPv4 subnet, directly or in a shared
-// network.
+// Returns whether the server or shared network contains a subnet, directly or in a shared network.
 bool has_kea_subnets(const KeaNode& node) {
   return std::ranges::any_of(node.children, [](const KeaNode* member) {
-    if (member->key == "subnet4") return !member->children.empty();
+    if (is_one_of(member->key, {"subnet4", "subnet6"})) return !member->children.empty();
     return member->key == "shared-networks" &&
            std::ranges::any_of(member->children,
                                [](const KeaNode* one) { return has_kea_subnets(*one); });
@@ -58,13 +57,13 @@ bool has_kea_subnets(const KeaNode& node) {
 // Returns the DHCP options that any client class of the server sets. The global values of these
 // options must not be copied to subnets. In Kea, a class option overrides a global option, but a
 // subnet option would override the class option.
-std::set<Setting> options_of_kea_classes(const KeaNode& server) {
+std::set<Setting> options_of_kea_classes(const KeaNode& server, ipam::Family family) {
   std::set<Setting> options;
   for (const KeaNode* member : server.children) {
     if (member->key != "client-classes") continue;
     for (const KeaNode* one : member->children)
-      for (const KeaSetting& found : kea_settings_of(*one))
-        if (!found.kind->option_code.empty()) options.insert(found.kind->setting);
+      for (const KeaSetting& found : kea_settings_of(*one, family))
+        if (!found.kind->in_kea(family).option_code.empty()) options.insert(found.kind->setting);
   }
   return options;
 }
@@ -151,9 +150,9 @@ class KeaConfiguration {
   // Adds the node's own DHCP settings to `level`, and marks them as imported. If ipam cannot
   // represent a value, the inherited value is still removed, because Kea would not use it either.
   void take_settings(const KeaNode& node, Level& level) {
-    if (!level.is_ipv4) return;
-    const std::set<Setting> of_classes = options_of_kea_classes(node);
-    const std::vector<KeaSetting> own = kea_settings_of(node);
+    const ipam::Family family = level.is_ipv4 ? ipam::Family::ipv4 : ipam::Family::ipv6;
+    const std::set<Setting> of_classes = options_of_kea_classes(node, family);
+    const std::vector<KeaSetting> own = kea_settings_of(node, family);
     // Kea 3 allows an option once for each class. A copy of one value would override the others.
     std::set<Setting> unrepresentable;
     for (const KeaSetting& found : own)

@@ -12,12 +12,14 @@
 
 namespace transfer::dhcp {
 
-// Returns whether an entry of option-data is this standard DHCPv4 option, by its name or its code.
-bool is_kea_option(const KeaNode& option, std::string_view name, std::string_view code);
+// Returns whether an entry of option-data is this standard option, by its name or its code.
+bool is_kea_option(const KeaNode& option, std::string_view name, std::string_view code,
+                   ipam::Family family = ipam::Family::ipv4);
 
 // Returns the values in the "data" member of an option. If `has_addresses` is true, hexadecimal
-// data is decoded to IPv4 addresses.
-std::vector<std::string> kea_option_values(const KeaNode& option, bool has_addresses);
+// data is decoded to addresses of the family.
+std::vector<std::string> kea_option_values(const KeaNode& option, bool has_addresses,
+                                           ipam::Family family = ipam::Family::ipv4);
 
 struct KeaSetting {
   const SettingKind* kind = nullptr;
@@ -29,6 +31,6 @@ struct KeaSetting {
 
 // Returns the settings that a server, shared network, subnet, class or host defines directly,
 // without inherited settings.
-std::vector<KeaSetting> kea_settings_of(const KeaNode& owner);
+std::vector<KeaSetting> kea_settings_of(const KeaNode& owner, ipam::Family family);
 
 }  // namespace transfer::dhcp

@@ -14,6 +14,7 @@
 
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/model/addresses/vacated_range.hpp"
+#include "ipam/model/commands/addresses.hpp"
 #include "ipam/model/model.hpp"
 #include "transfer/export/dhcp_settings.hpp"
 #include "transfer/export/writer.hpp"
@@ -31,15 +32,22 @@ inline constexpr std::string_view left_out_comment = "# left out: ";
 // applies to Kea and dhcpd, so that a host has the same name in every format.
 bool is_safe_hostname(std::string_view name);
 
+struct ExportChoices {
+  ExportFormat format = ExportFormat::kea;  // is_dhcp_format() must accept it.
+  bool has_boot_settings = false;           // With this, dhcpd's hosts get their boot settings.
+  bool knows_options = true;                // See read_settings().
+};
+
 class ExportWriter {
  public:
-  // With `has_boot_settings`, a host of dhcpd gets the boot settings of its allocation.
-  // REQUIRES: is_dhcp_format(format), and `has_boot_settings` only for dhcpd.
-  explicit ExportWriter(ExportFormat format, bool has_boot_settings = false)
-      : format_(format),
-        network_settings_(format == ExportFormat::kea ? UsedSettings::all : UsedSettings::none),
-        host_settings_(has_boot_settings ? UsedSettings::of_dhcpd : network_settings_),
-        is_rehearsal_(format == ExportFormat::dnsmasq) {}
+  explicit ExportWriter(const ExportChoices& choices)
+      : format_(choices.format),
+        knows_options_(choices.knows_options),
+        network_settings_(is_kea() ? UsedSettings::all : UsedSettings::none),
+        host_settings_(choices.has_boot_settings ? UsedSettings::of_dhcpd : network_settings_),
+        is_rehearsal_(format_ == ExportFormat::dnsmasq) {}
+
+  ipam::Family family() const { return dhcp_family_of(format_); }
 
   // Returns true during the rehearsal. The rehearsal is an extra first pass over the address plan,
   // and the caller discards its output. Only dnsmasq needs it, because a host's name can conflict
@@ -53,8 +61,8 @@ class ExportWriter {
   // Records the settings of a network that is not exported, so that its child networks can inherit
   // them. Networks must be passed in prefix order, which puts parents before their children.
   void pass_network(const ipam::Network& network);
-  // Begins the DHCP subnet for this network. REQUIRES: the network is IPv4, and the previous subnet
-  // has been written.
+  // Begins the DHCP subnet for this network. REQUIRES: the network has the format's family, and the
+  // previous subnet has been written.
   void open_subnet(std::string& out, const ipam::Network& network);
   // These functions add the contents of the open subnet and of its child networks. Add all pools
   // first. Then add each network, directly followed by its allocations.
@@ -65,23 +73,27 @@ class ExportWriter {
   // Adds vacated addresses after all of the above, which take precedence. It stops at the first
   // address in use, and returns the address with which the caller must continue.
   ipam::U128 add_vacated(const ipam::VacatedRange& range);
-  // Returns the first address at or after `from` that lies in a pool of the open subnet.
-  std::optional<ipam::Address> next_in_pool(ipam::U128 from) const;
+  // Returns the part of the open subnet's next pool that lies at or after `from`. It never has the
+  // highest IPv6 address, so the caller can continue after its end.
+  std::optional<ipam::AddressRange> next_in_pool(ipam::U128 from) const;
   // Writes a few lines at most, so that the caller can interrupt a large subnet. Returns false once
   // the subnet is complete.
   bool write_more(std::string& out);
 
  private:
-  // An IPv4 address as an integer. It has 64 bits, so that 255.255.255.255 + 1 does not overflow.
-  using Number = std::uint64_t;
+  using Number = ipam::U128;  // An address of family().
   // A range of addresses that is in use. Its key in UsedMap is the pair of its first address and
   // its allocation ID.
   struct Used {
     Number last = 0;
-    std::string mac = {};  // Empty unless the range is a single host.
+    // These two are empty unless the range is a single host. Only IPv6 uses a DUID.
+    std::string mac = {};
+    std::string duid = {};
     std::string hostname = {};
     std::string problem = {};  // The reason why the host is left out of the file, or empty.
     std::string own = {};      // The host's own settings, in the syntax of the file.
+
+    bool is_host() const { return !mac.empty() || !duid.empty(); }
   };
   using UsedMap = std::map<std::pair<Number, std::uint64_t>, Used>;
   struct Holder {
@@ -97,17 +109,27 @@ class ExportWriter {
   };
   struct EnclosingNetwork {
     ipam::Prefix prefix;
-    Settings settings;  // The network's settings, including the inherited ones.
+    Settings settings;  // These two include what the network inherits.
+    Options options;
     // The problems that have not been written to the file yet.
     std::vector<OwnSettings::Problem> problems;
   };
   enum class Pass : std::uint8_t { duplicates, pools, hosts, cleanup };
 
+  bool is_kea() const { return is_kea_format(format_); }
+  std::string text_of(Number address) const {
+    return ipam::to_string(ipam::Address{family(), address});
+  }
+  OwnSettings settings_in(const ipam::Metadata& metadata, SettingScope scope,
+                          UsedSettings used) const {
+    return read_settings(metadata, scope, family(), used, knows_options_);
+  }
+  std::string rival_problem(const Used& host, std::uint64_t id) const;
   void enter(const ipam::Network& network, SettingScope scope);
   void write_network_problems(std::string& out);
   std::string boot_members(std::string& out, const Settings& settings, Number address) const;
   bool claims_label(std::string& out, const Holder& host, const std::string& hostname);
-  // Returns the first pool address at or after `from`, or 2^32 if there is none.
+  // Returns the first pool address at or after `from`, or `beyond_addresses` if there is none.
   Number pool_address_from(Number from) const;
   void add_used(Number first, std::uint64_t id, Used used);
   void start_pass(Pass pass);
@@ -119,6 +141,7 @@ class ExportWriter {
   void close_list(std::string& out);
 
   const ExportFormat format_;
+  const bool knows_options_;
   const UsedSettings network_settings_;
   const UsedSettings host_settings_;
   bool is_rehearsal_;
@@ -134,6 +157,7 @@ class ExportWriter {
   std::map<Number, Number> pools_;
   UsedMap used_;
   std::map<std::string, Holder> oldest_by_mac_;
+  std::map<std::string, Holder> oldest_by_duid_;
 
   // The following members record where write_more() continues.
   Pass pass_ = Pass::duplicates;

@@ -247,6 +247,7 @@ std::optional<ExportFormat> parse_export_format(std::string_view text) {
   if (text == "xlsx") return ExportFormat::xlsx;
   if (text == "ansible") return ExportFormat::ansible;
   if (text == "kea") return ExportFormat::kea;
+  if (text == "kea6") return ExportFormat::kea6;
   if (text == "dnsmasq") return ExportFormat::dnsmasq;
   if (text == "dhcpd") return ExportFormat::dhcpd;
   return std::nullopt;
@@ -257,6 +258,7 @@ std::string_view media_type(ExportFormat format) {
     case ExportFormat::csv: return "text/csv; charset=utf-8";
     case ExportFormat::json: return "application/x-ndjson";
     case ExportFormat::kea:  // Its comments are not JSON.
+    case ExportFormat::kea6:
     case ExportFormat::dnsmasq:
     case ExportFormat::dhcpd:
     case ExportFormat::ansible:

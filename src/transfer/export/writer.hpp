@@ -14,22 +14,28 @@
 namespace transfer {
 
 enum class ExportFormat : std::uint8_t {
-  csv,    // what Format::csv reads
-  json,   // what Format::json reads: one object a line
-  hosts,  // hosts(5)
-  zone,   // a master file of RFC 1035 §5, of a forward or a reverse zone
-  xlsx,   // an Excel workbook with the columns of csv
-  kea,    // the value of subnet4 in Kea's configuration
+  csv,      // what Format::csv reads
+  json,     // what Format::json reads: one object a line
+  hosts,    // hosts(5)
+  zone,     // a master file of RFC 1035 §5, of a forward or a reverse zone
+  xlsx,     // an Excel workbook with the columns of csv
+  kea,      // the value of subnet4 in Kea's configuration
+  kea6,     // the value of subnet6
   dnsmasq,  // a file for dhcp-hostsfile
   dhcpd,    // host declarations for ISC dhcpd
   ansible,  // an inventory in INI format
 };
 inline constexpr std::string_view export_format_names =
-    "csv, json, xlsx, hosts, zone, ansible, kea, dnsmasq or dhcpd";
-// export/dhcp_writer.hpp writes these formats.
+    "csv, json, xlsx, hosts, zone, ansible, kea, kea6, dnsmasq or dhcpd";
+inline bool is_kea_format(ExportFormat format) {
+  return format == ExportFormat::kea || format == ExportFormat::kea6;
+}
+// export/dhcp_writer.hpp writes these formats. Each has the addresses of one family.
 inline bool is_dhcp_format(ExportFormat format) {
-  return format == ExportFormat::kea || format == ExportFormat::dnsmasq ||
-         format == ExportFormat::dhcpd;
+  return is_kea_format(format) || format == ExportFormat::dnsmasq || format == ExportFormat::dhcpd;
+}
+inline ipam::Family dhcp_family_of(ExportFormat format) {
+  return format == ExportFormat::kea6 ? ipam::Family::ipv6 : ipam::Family::ipv4;
 }
 std::optional<ExportFormat> parse_export_format(std::string_view text);
 std::string_view media_type(ExportFormat format);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/text.hpp"
+#include "ipam/model/addresses/duid.hpp"
 #include "ipam/model/addresses/mac.hpp"
 #include "ipam/model/timestamp.hpp"
 #include "transfer/dhcp/dnsmasq_lexer.hpp"
@@ -30,6 +31,8 @@ class LeaseLog {
     SeenHost host{*address, ipam::parse_mac(lease.mac).value_or(""), lease.hostname};
     if (!host.mac.empty() && !ipam::is_interface_mac(host.mac)) host.mac.clear();
     if (host.hostname.ends_with('.')) host.hostname.pop_back();
+    if (address->family == ipam::Family::ipv6)
+      host.duid = ipam::parse_duid(lease.client_id).value_or("");
     const bool is_active = !lease.has_ended(findings_.options().now);
     latest_.insert_or_assign(*address, Latest{line, is_active, std::move(host)});
   }
@@ -102,6 +105,7 @@ void read_kea_record(const CsvRecord& record, const std::vector<std::string>& he
   lease.is_cancelled = dhcp::is_ended_kea_lease(cell("state"), cell("valid_lifetime"));
   lease.mac = cell("hwaddr");
   lease.hostname = cell("hostname");
+  lease.client_id = cell("duid");
   if (!lease.is_cancelled && dhcp::is_declined_kea_lease(cell("state"))) lease = as_declined(lease);
   log.add(record.line, cell("address"), lease);
 }
@@ -115,7 +119,8 @@ bool begins_dhcpd_lease(const dhcp::Statement& statement) {
 void read_windows_lease(std::uint64_t line, const auto& field, LeaseLog& log, Findings& findings) {
   if (base::equal_ignoring_case(field("AddressType"), "IATA"))
     return findings.ignore("temporary address");
-  Lease lease{std::string(field("HostName")), std::string(field("ClientId"))};
+  Lease lease{std::string(field("HostName")), std::string(field("ClientId")),
+              std::string(field("ClientDuid"))};
   const std::string state = base::lower_case(field("AddressState"));
   lease.is_cancelled = !is_one_of(state, {"", "active", "activereservation"});
   const std::string_view time = field("LeaseExpiryTime");

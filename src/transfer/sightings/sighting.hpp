@@ -23,6 +23,7 @@ struct SeenHost {
   bool is_static = false;
   bool is_partial = false;  // ipam::Sighting explains this.
   Evidence evidence = Evidence::reply;
+  std::string duid = {};  // It is normalized, and only a lease of an IPv6 address has one.
 };
 
 inline bool is_link_local(const ipam::Address& address) {

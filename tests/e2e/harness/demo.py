@@ -54,6 +54,8 @@ search printer-01
 search 10.10.20.11
 search nothing-has-this-name
 observation list 10.10.20.0/24 --status conflict,unknown
+address show 10.10.20.180
+search laptop-17
 history --limit 1
 history --limit 8
 history 10.10.20.21

@@ -4,6 +4,7 @@ The caller must be root in network and mount namespaces of its own, with an empt
 """
 import json
 import os
+import re
 import socket
 
 from harness import wait_until
@@ -12,7 +13,7 @@ from harness.sample_data import mac
 from harness.servers import start_server
 
 KEA_SOCKET = '/run/kea/kea4-ctrl-socket'
-NETWORK = '10.77.0.0/24'
+NETWORK, NETWORK6 = '10.77.0.0/24', '2001:db8:77::/64'
 
 
 def need_lab_programs(env, *names):
@@ -29,11 +30,13 @@ def kea_command(name):
 
 
 class Lab:
-    """The bridge `lan` has the address 10.77.0.1/24. The DHCP server's file is `self.file`."""
+    """The bridge `lan` has the address 10.77.0.1/24. The DHCP server's file is `self.file`.
+    For kea-dhcp6, the bridge also has the first address of NETWORK6."""
 
     def __init__(self, env, program):
         need_lab_programs(env, program)
         self.env, self.file = env, env.path('generated')
+        self.family = 6 if program == 'kea-dhcp6' else 4
         # dnsmasq drops its root privileges, so other users need access to the directory.
         os.chmod(env.directory, 0o755)
         os.makedirs('/run/kea', 0o750)
@@ -49,6 +52,40 @@ class Lab:
         # Kea opens no socket on a bridge without a carrier.
         wait_until('the bridge has a carrier',
                    lambda: 'state UP' in env.run(['ip', 'link', 'show', 'lan']).stdout)
+        if self.family == 6:
+            env.run(['ip', 'address', 'add', NETWORK6.replace('::', '::1'), 'dev', 'lan', 'nodad'])
+            self.wait_for_link_local('lan')
+            self.wait_for_link_local('eth0', 'client')
+
+    def wait_for_link_local(self, interface, namespace=''):
+        command = ['ip', *(['-n', namespace] if namespace else []), '-6', 'address', 'show',
+                   interface, 'scope', 'link', '-tentative']
+        wait_until(f'{interface} has a link-local address', lambda: self.env.run(command).stdout)
+
+    def lease6(self, mac, *options, namespace='client'):
+        """Returns what ISC's client gets. Its DUID is derived from the MAC address."""
+        env = self.env
+        need_programs(env, 'dhclient')
+        env.run(['ip', '-n', namespace, 'link', 'set', 'eth0', 'address', mac])
+        for where in env.run(['ip', 'netns', 'list']).stdout.splitlines():
+            env.run(['ip', '-n', where.split()[0], 'neighbor', 'flush', 'all'])
+        env.run(['ip', 'neighbor', 'flush', 'all'])
+        for name in 'client.leases', 'bound6':
+            self.write(name, '')
+        self.write('client.conf', 'option dhcp6.boot code 59 = text; also request dhcp6.boot;')
+        self.write('bound6.sh', f'#!/bin/sh\ncd {env.directory}\n'
+                   '[ "$reason" = PREINIT6 ] || { env > got; mv got bound6; }\n')
+        os.chmod(env.path('bound6.sh'), 0o755)
+        client = env.start('client', [
+            'ip', 'netns', 'exec', namespace, 'dhclient', '-6', '-d', '-D', 'LL', '--no-pid',
+            '-cf', env.path('client.conf'), '-sf', env.path('bound6.sh'),
+            '-lf', env.path('client.leases'), *options, 'eth0'])
+        found = wait_until('the client has a response', lambda: self.read('bound6'))
+        client.kill()
+        return dict(re.findall(r'^new_(\w+)=(.*)', found, re.M))
+
+    def address6(self, mac, **options):
+        return self.lease6(mac, **options)['ip6_address']
 
     def write(self, name, text):
         with open(self.env.path(name), 'w', encoding='utf-8') as file:
@@ -106,3 +143,8 @@ def start_plan(env, *options):
 def add_host(client, number, **fields):
     return client.post('/allocations', {'cidr': NETWORK, 'ip': f'10.77.0.{number}',
                                         'mac': mac(number), **fields}).json()['id']
+
+
+def duid(number):
+    """Returns the DUID of the client that Lab.lease6() starts with mac(number)."""
+    return '00:03:00:01:' + mac(number)

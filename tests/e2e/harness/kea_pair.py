@@ -43,7 +43,8 @@ def served_by(subnets):
         network = ipaddress.ip_network(pool)
         return [str(network[0]), str(network[-1])]
     return {one['subnet']: (
-        sorted((host['hw-address'], host['ip-address'], host.get('hostname', ''))
+        sorted((host.get('duid') or host['hw-address'],
+                host.get('ip-addresses') or host['ip-address'], host.get('hostname', ''))
                for host in one['reservations']),
         sorted(ends(pool['pool']) for pool in one['pools']),
         sorted((option['name'], option['data']) for option in one.get('option-data', [])))
@@ -52,12 +53,14 @@ def served_by(subnets):
 
 class Kea:
     """A Kea server in its own network namespace. If `heartbeat_ms` is set, it is member 1 or 2 of a
-    high-availability pair."""
+    high-availability pair. It has the family of the Lab."""
 
     def __init__(self, lab, version, number=1, heartbeat_ms=None, global_settings=None,
                  mode='hot-standby'):
         self.lab, self.env, self.name = lab, lab.env, f'kea{number}'
         self.process, self.mode, self.version = None, mode, version
+        self.program, self.format = f'kea-dhcp{lab.family}', 'kea6' if lab.family == 6 else 'kea'
+        self.root, self.subnets = f'Dhcp{lab.family}', f'subnet{lab.family}'
         hooks = hooks_folder(version)
         folder = self.env.path(self.name)
         os.mkdir(folder, 0o750)
@@ -73,7 +76,9 @@ class Kea:
             'interfaces-config': {'interfaces': ['lan']},
             'lease-database': {'type': 'memfile', 'name': self.leases, 'lfc-interval': 0},
             'multi-threading': {'enable-multi-threading': True, 'thread-pool-size': 2},
-            'hooks-libraries': [], 'subnet4': 'INCLUDE', **(global_settings or {})}
+            'hooks-libraries': [], self.subnets: 'INCLUDE', **(global_settings or {})}
+        if lab.family == 6:
+            settings['server-id'] = {'type': 'LL', 'persist': False}
         if version in UNPACKED:
             self._add_to_path(folder, os.path.dirname(os.path.dirname(hooks)))
         if version == 3:
@@ -84,16 +89,17 @@ class Kea:
             settings['control-socket'] = control
         if heartbeat_ms:
             settings['hooks-libraries'] += self._pair_hooks(hooks, heartbeat_ms)
-        lab.write(self.configuration, json.dumps({'Dhcp4': settings}).replace(
+        lab.write(self.configuration, json.dumps({self.root: settings}).replace(
             '"INCLUDE"', f'<?include "{self.file}"?>'))
-        lab.write(self.file, self.env.ipam('export', '--format', 'kea').stdout)
+        lab.write(self.file, self.env.ipam('export', '--format', self.format).stdout)
         self._connect(number)
 
     def _add_to_path(self, folder, libraries):
         loader = glob.glob(f'{libraries}/ld-linux*')[0]
-        self.lab.write(f'{folder}/kea-dhcp4', f'#!/bin/sh\nexec {loader} --library-path '
-                       f'{libraries} {UNPACKED[self.version]}/usr/sbin/kea-dhcp4 "$@"\n')
-        os.chmod(f'{folder}/kea-dhcp4', 0o755)
+        script, program = f'{folder}/{self.program}', f'usr/sbin/{self.program}'
+        self.lab.write(script, f'#!/bin/sh\nexec {loader} --library-path {libraries} '
+                               f'{UNPACKED[self.version]}/{program} "$@"\n')
+        os.chmod(script, 0o755)
         self.variables['PATH'] = f'{folder}:{self.variables["PATH"]}'
 
     def _pair_hooks(self, hooks, heartbeat_ms):
@@ -120,10 +126,12 @@ class Kea:
             self.env.run(['ip', *command.split()])
         wait_until(f'the link of {name} is up', lambda: 'state UP' in self.env.run(
             ['ip', '-n', name, 'link', 'show', 'lan']).stdout)
+        if self.lab.family == 6:
+            self.lab.wait_for_link_local('lan', name)
 
     def start(self):
         self.process = self.env.start(
-            self.name, ['ip', 'netns', 'exec', self.name, 'kea-dhcp4', '-c', self.configuration],
+            self.name, ['ip', 'netns', 'exec', self.name, self.program, '-c', self.configuration],
             env=self.variables)
         wait_until(f'{self.name} has started', lambda: self.command('status-get'))
         return self
@@ -133,15 +141,15 @@ class Kea:
 
     def forget_hosts(self):
         """Removes all reservations from the running server, but not from its file."""
-        running = self.command('config-get')['arguments']['Dhcp4']
-        for subnet in running['subnet4']:
+        running = self.command('config-get')['arguments'][self.root]
+        for subnet in running[self.subnets]:
             subnet['reservations'] = []
         response = json.loads(exchange(self.socket, json.dumps(
-            {'command': 'config-set', 'arguments': {'Dhcp4': running}}).encode()))
+            {'command': 'config-set', 'arguments': {self.root: running}}).encode()))
         check(response['result'] == 0, response)
 
     def sync_command(self, *options):
-        return ['./ipam', 'dhcp', 'sync', 'kea', '--file', self.file,
+        return ['./ipam', 'dhcp', 'sync', self.format, '--file', self.file,
                 '--dhcp-config', self.configuration, *options]
 
     def sync_once(self, *options, expect=0):
@@ -153,10 +161,10 @@ class Kea:
     def loads(self):
         """Returns the time of each load of the configuration, including the one at the start."""
         return [line[:23] for line in self.process.log().splitlines()
-                if 'DHCP4_CONFIG_COMPLETE' in line]
+                if f'DHCP{self.lab.family}_CONFIG_COMPLETE' in line]
 
     def served(self):
-        return served_by(self.command('config-get')['arguments']['Dhcp4']['subnet4'])
+        return served_by(self.command('config-get')['arguments'][self.root][self.subnets])
 
     def serves(self, text):
         return (not os.path.exists(self.file + '.reload') and self.lab.read(self.file) == text

@@ -62,6 +62,11 @@ LONG = {
         'netbox_pynetbox_creates_a_site_once_in_strict_mode'),
     'netbox_playbook_changes_nothing_the_second_time_in_strict_mode': (
         'netbox_playbook_changes_nothing_the_second_time', 'netbox_serves_pynetbox_in_strict_mode'),
+    **{f'dhcp_random_ipv6_changes_with_kea{version}_{mode}': (
+        f'dhcp_random_changes_with_kea{version}_{mode}', 'dhcp_kea3_serves_ipv6')
+       for version in (2, 3) for mode in ('hot_standby', 'load_balancing')},
+    'dhcp_kea2_serves_ipv6': ('dhcp_kea3_serves_ipv6', 'dhcp_takeover_of_ipv6_keeps_all_addresses'),
+    'dhcp_kea3_serves_any_option': ('dhcp_kea2_serves_any_option', 'dhcp_kea3_serves_ipv6'),
 }
 
 # These tests of CI cannot run under AddressSanitizer, for the given reasons.

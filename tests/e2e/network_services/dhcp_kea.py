@@ -123,7 +123,7 @@ def dhcp_kea_is_compared_with_the_file_in_every_round(env):
         complains(kea.sync_once('--reload', 'true'), 0, 'even after a reload')
         check_has(kea.sync_once().stdout, repair)
         wait_for_plan(env, [kea], 0)
-        complains(kea.sync_once(), 0, '2001:db8::/64: DHCPv6 is not supported')
+        check_equal(kea.sync_once().stderr, '', 'warnings beside a tagged IPv6 network')
 
 
 @test()

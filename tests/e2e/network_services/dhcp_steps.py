@@ -17,7 +17,8 @@ def kea_subnets():
 
 
 def gauges(lab):
-    return {line.split()[0].removeprefix('ipam_dhcp_'): int(line.split()[1])
+    return {line.split()[0].removeprefix('ipam_dhcp6_' if lab.family == 6 else 'ipam_dhcp_'):
+            int(line.split()[1])
             for line in lab.read('metrics').splitlines() if not line.startswith('#')}
 
 

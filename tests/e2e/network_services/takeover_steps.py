@@ -39,6 +39,7 @@ def steps_in(site: Site, heading: str) -> list[tuple[str, str]]:
     """Returns each command ('sh') and edit ('diff') of a section, for the site's DHCP server."""
     text = read_document('docs/connect/takeover.md').split(f'\n## {heading}')[1].split('\n## ')[0]
     text = re.sub(rf'^### (?!{site.server}|Resolve).*?(?=^### |\Z)', '', text, flags=re.M | re.S)
+    text = re.sub(r'^#### DHCPv6.*?(?=^### )', '', text, flags=re.M | re.S)  # See dhcp_ipv6.py.
     text = text.replace(f'import {DHCP_SERVERS["Kea"][1]}', f'import {site.configuration}')
     return [(kind, step) for kind, block in re.findall(r'^```(\w+)\n(.*?)^```', text, re.M | re.S)
             for step in (COMMAND.findall(block) if kind == 'sh' else [block])]

@@ -222,7 +222,7 @@ ipam::CommandBody NodeWorkload::draw_third_command() {
   const ipam::NetworkId id(1 + second_.below(counters.next_network));
   const ipam::Network* const network = world_.oracle.machine().network(id);
   if (network != nullptr && second_.chance(40))
-    return unit::random_observation_command(second_, *network, counters.now);
+    return unit::with_leases(unit::random_observation_command(second_, *network, counters.now));
   return unit::random_catalog_command(second_, counters);
 }
 

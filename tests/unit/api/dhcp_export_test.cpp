@@ -167,3 +167,51 @@ TEST_CASE("mac must be the address of one interface, on a single IP address") {
         "INVALID_FIELD");
   CHECK(patch(world, "allocations/alloc-1", R"({"mac":null})").status == 200);
 }
+
+TEST_CASE("the export for DHCPv6 has one identifier for each host, and the oldest host wins") {
+  World world;
+  dhcp_create(world, "networks", R"({"cidr":"2001:db8::/64","tags":["dhcp"],)"
+                                 R"("gateway":"2001:db8::1","quarantine_seconds":60,"metadata":)"
+                                 R"({"dhcp.lease":"1600","dhcp.domain":"a.test"}})");
+  dhcp_create(world, "networks", R"({"cidr":"10.0.0.0/24","tags":["dhcp"]})");
+  dhcp_create(world, "networks/net-1/reservations",
+              R"({"start":"2001:db8::1","end":"2001:db8::ffff:ffff:ffff:ffff","tags":["dhcp"]})");
+  const auto host = [&world](std::string_view part, std::string_view metadata) {
+    dhcp_create(world, "allocations",
+                fmt::format(R"({{"network_id":"net-1","ip":"2001:db8::{}","force":true,)"
+                            R"("metadata":{{{}}}}})", part, metadata));
+  };
+  host("8000:0:0:0", "");
+  host("2", R"("duid":"0-3-0-1-2-0-0-0-0-A","mac":"02:00:00:00:00:01")");
+  host("3", R"("duid":"0003000102000000000a")");
+  host("4", R"("mac":"02:00:00:00:00:01")");
+  host("5", R"("mac":"02:00:00:00:00:0a")");
+  host("6", R"("duid":"00:01","mac":"02:00:00:00:00:06")");
+  host("7", R"("mac":"02:00:00:00:00:07")");
+  REQUIRE(world.perform(post("allocations/alloc-1/release", "{}")).status < 300);
+  CHECK(dhcp_lines(dhcp_file(world, "kea6")) == R"([
+  {
+    "id": 385304551,
+    "subnet": "2001:db8::/64",
+    "valid-lifetime": 1600,
+    "preferred-lifetime": 1000,
+    "rebind-timer": 800,
+    "renew-timer": 500,
+    "option-data": [{"name": "domain-search", "data": "a.test"}],
+# left out: 2001
+# left out: 2001
+# left out: 2001
+# left out: 2001
+    "pools": [
+      {"pool": "2001:db8::8 - 2001:db8::7fff:ffff:ffff:ffff"},
+      {"pool": "2001:db8::8000:0:0:1 - 2001:db8::ffff:ffff:ffff:ffff"}
+    ],
+    "reservations": [
+      {"duid": "00:03:00:01:02:00:00:00:00:0a", "ip-addresses": ["2001:db8::2"]},
+      {"hw-address": "02:00:00:00:00:07", "ip-addresses": ["2001:db8::7"]}
+    ]
+  }
+]
+)");
+  CHECK_FALSE(dhcp_file(world, "kea").contains("2001"));
+}

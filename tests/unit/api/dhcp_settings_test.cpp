@@ -199,3 +199,29 @@ TEST_CASE("in the dnsmasq export, the oldest host keeps a first label that sever
                      "02:00:00:00:00:02,10.0.1.5,web\n"));
   CHECK(occurrences_in_export(plan.file("kea"), "hostname") == 3);
 }
+
+TEST_CASE("an option is inherited and canceled, and is exported from command version 14 on") {
+  SettingsPlan plan;
+  plan.network("10.0.0.0/8", false,
+               R"("dhcp.option.150":"10.0.0.5","dhcp.option.121":"0.0.0.0/0 gateway",)"
+               R"("dhcp.option.6":"10.0.0.53")");
+  plan.network("10.1.0.0/24", true);
+  plan.network("10.2.0.0/24", true, R"("dhcp.option.150":"none","dhcp.option.066":"secret")");
+  const std::string file = plan.file("kea");
+  CHECK(occurrences_in_export(file, R"("code")") == 1);
+  CHECK(file.contains(R"([{"code": 150, "csv-format": false, "data": "0A000005"}])"));
+  CHECK(occurrences_in_export(file, "but the subnet has none") == 2);
+  CHECK(file.contains("use the key dhcp.dns"));
+  CHECK(file.contains("without leading zeros"));
+  CHECK_FALSE(file.contains("secret"));
+  CHECK_FALSE(plan.file("dnsmasq").contains("option"));
+
+  const boost::json::value keys = parsed(plan.world.perform(get("networks/net-2/dhcp-options")));
+  CHECK(keys.at(2) == boost::json::parse(
+                          R"({"key":"dhcp.option.150","name":"tftp-server-address","problem":null,)"
+                          R"("value":"10.0.0.5","network_id":"net-1","network":"10.0.0.0/8"})"));
+
+  plan.world.version = 13;
+  CHECK_FALSE(plan.file("kea").contains(R"("code")"));
+  CHECK(occurrences_in_export(plan.file("kea"), "ipam has no such DHCP setting") == 5);
+}

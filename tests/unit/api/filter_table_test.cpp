@@ -312,6 +312,7 @@ constexpr std::string_view other_lists =
     "/vlan-groups /addresses/{id} /fields /audit /history /tokens /grants /services "
     "/whoami/tokens /people/tokens /extras/custom-fields /import/headings "
     "/observations /stats/totals /custom-fields /networks/{id}/vacated /nat "
+    "/networks/{id}/dhcp-options /observations/clients "
     "/ipam/prefixes/{id}/available-ips /ipam/prefixes/{id}/available-prefixes "
     "/ipam/ip-ranges/{id}/available-ips /ipam/vlan-groups/{id}/available-vlans";
 

@@ -177,6 +177,11 @@ class World {
   ipam::HistoryAnswer ask(const ipam::AddressQuery& query);
   ipam::HistoryAnswer ask(const ipam::HostsQuery& query);
   ipam::HistoryAnswer ask(const ipam::HostCountsQuery&);
+  // The model has no former clients. unit/state and the end-to-end tests cover them.
+  ipam::HistoryAnswer ask(const ipam::FormerClientsQuery&) { return ipam::FoundClients(); }
+  ipam::HistoryAnswer ask(const ipam::ClientSearchQuery&) {
+    return ipam::FoundClients{.next = {.is_done = true}};
+  }
   ipam::HistoryAnswer ask(const ipam::RevisionQuery& query);
   ipam::HistoryAnswer ask(const ipam::AtQuery<ipam::Vrf>& query);
   ipam::HistoryAnswer ask(const ipam::AtQuery<ipam::Network>& query);

@@ -74,7 +74,8 @@ TEST_CASE("each observed address has the first status that applies") {
   CHECK(text_at(world.perform(get("addresses/10.0.0.2")), "observation") ==
         R"({"ip":"10.0.0.2","status":"unknown","mac":"02:00:00:00:00:02","other_mac":null,)"
         R"("hostname":"printer","first_seen":"2024-01-15","last_seen":"2024-01-15",)"
-        R"("allocation_id":null,"planned_mac":null,"planned_hostname":null,"released_on":null})");
+        R"("allocation_id":null,"planned_mac":null,"planned_hostname":null,"released_on":null,)"
+        R"("mac_is_local":true,"same_mac":[]})");
   CHECK(parsed(world.perform(get("addresses/10.0.0.13"))).at("observation").at("status") ==
         "stale");
   CHECK(text_at(world.perform(get("addresses/10.0.0.3")), "observation") == "null");

@@ -179,7 +179,7 @@ TEST_CASE("every example is answered as described") {
   const json::value described = document();
   for (const api::Route& route : api::route_table()) {
     std::string target = target_of(route);
-    if (route.pattern == "/search") target += "?q=web";  // required
+    if (route.required_parameter == "q" || route.pattern == "/search") target += "?q=web";
     if (route.pattern == "/import/headings") target += "?heading=IP";
     const json::object& body = example_of(described, route);
     if (route.method == http::Method::delete_ && route.pattern == "/networks/{id}")
@@ -187,6 +187,8 @@ TEST_CASE("every example is answered as described") {
     CAPTURE(target);
     World world;
     fill_for_each_route(world);
+    if (route.returns == "[]DhcpOption")
+      api_test::patch(world, "networks/net-1", R"({"metadata":{"dhcp.option.26":"1400"}})");
     const http::Request example = api_test::request(
         route.method, target, body.empty() ? std::string() : json::serialize(body));
     // The harness has no provider. The tests in tests/e2e/api send these requests to one.

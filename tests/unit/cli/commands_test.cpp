@@ -426,8 +426,10 @@ TEST_CASE("search and address show") {
          "For any further results, add --cursor alloc-9\n"});
   check({{"search", "192.168.1", "--limit", "2", "--cursor", "alloc-9", "--output", "json"},
          {{200, R"({"results":[]})"}}, {search + "&cursor=alloc-9"}, "{\"results\":[]}\n"});
-  check({{"search", "x"}, {{200, R"({"results":[],"next_cursor":null})"}},
-         {"GET /api/v1/search?q=x&limit=100&broad=true"}, "Nothing found\n"});
+  // A server of the previous release has no route for DHCP clients.
+  check({{"search", "x"}, {{200, R"({"results":[],"next_cursor":null})"}, {404, "{}"}},
+         {"GET /api/v1/search?q=x&limit=100&broad=true",
+          "GET /api/v1/observations/clients?q=x&limit=100"}, "Nothing found\n"});
   check(with_vrf_lookup(0,
         {{"address", "show", "192.168.1.1"},
          {{200, R"({"ip":"192.168.1.1","status":"allocated","network":)" + network +
@@ -447,8 +449,9 @@ TEST_CASE("search and address show") {
         "contains=10.0.0.5"));
   check({{"search", "dhcp"},
          {{200, R"({"results":[{"type":"reservation","reservation":)" + reservation +
-                    R"(}],"next_cursor":null})"}},
-         {"GET /api/v1/search?q=dhcp&limit=100&broad=true"},
+                    R"(}],"next_cursor":null})"}, {200, R"({"clients":[]})"}},
+         {"GET /api/v1/search?q=dhcp&limit=100&broad=true",
+          "GET /api/v1/observations/clients?q=dhcp&limit=100"},
          "Type         ID     Address              Hostname  Description\n"
          "reservation  res-1  10.0.0.5 - 10.0.0.9            DHCP\n"});
   check({{"address", "show", "192.168.1.1", "--vrf", "blue", "--output", "json"}, {{200, "{}"}},

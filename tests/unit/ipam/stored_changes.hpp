@@ -69,7 +69,11 @@ struct Stored {
         active.erase(allocation->allocation.id);
         if (allocation->allocation.status == AllocationStatus::allocated)
           active[allocation->allocation.id] = allocation->allocation;
-      } else if (!std::holds_alternative<ThresholdCrossed>(change)) {
+      } else if (const auto* former = std::get_if<FormerClientPut>(&change)) {
+        REQUIRE(former->stay.from <= former->stay.until);
+      } else if (!std::holds_alternative<ThresholdCrossed>(change) &&
+                 !std::holds_alternative<FormerClientsDeleted>(change) &&
+                 !std::holds_alternative<FormerClientsAged>(change)) {
         REQUIRE(std::get<AuditAppended>(change).entry.id == AuditId(++audits));
       }
     }

@@ -238,7 +238,8 @@ class Node {
     if (random_.chance(6)) return unit::random_catalog_command(random_, machine_.counters());
     if (random_.chance(5))
       if (const ipam::Network* there = machine_.network(network))
-        return unit::random_observation_command(random_, *there, machine_.counters().now);
+        return unit::with_leases(
+            unit::random_observation_command(random_, *there, machine_.counters().now));
     if (random_.chance(10))
       if (const ipam::Network* there = machine_.network(network)) return random_reshape(*there);
     if (random_.chance(3)) return random_grant_command(vrf);

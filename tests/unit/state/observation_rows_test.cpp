@@ -102,8 +102,12 @@ TEST_CASE("a file in format 8 or 9 is migrated for its first observation, and st
     const ipam::Address pooled = ipam::parse_address("10.0.0.30").value();
     write(all, ipam::CreateReservation{ipam::NetworkId(1), pooled, pooled, "pool", {"dhcp"}});
     CHECK(machine.pool_use(ipam::NetworkId(1)).latest.whole_count == 7);
-    for (const std::string table :
-         {"observation_evidence", "departures", "pool_uses", "vacated_ranges", "whole_peaks"})
+    observe.sightings = {{.address = pooled, .day = today, .mac = 1, .hostname = "first",
+                          .evidence = ipam::Evidence::lease, .duid = "00:04:01"}};
+    observe.pools = {};
+    write(all, observe);
+    for (const std::string table : {"observation_evidence", "departures", "pool_uses",
+                                    "vacated_ranges", "whole_peaks", "observation_clients"})
       for (const std::string& edit : {"DELETE FROM " + table, "UPDATE " + table + " SET crc = 1"}) {
         const TemporaryDirectory edited;
         copy_files(directory.path(), edited.path());

@@ -17,7 +17,8 @@ std::string contents(const fs::path& directory) {
     for (const char* table : {"networks", "allocations", "old_networks", "old_allocations",
                               "moved_allocations", "reservations", "tokens", "vrfs", "audit",
                               "observations", "token_groups", "token_owners",
-                              "idempotency", "meta", "former_terms", "ended_ranges"}) {
+                              "idempotency", "meta", "former_terms", "ended_ranges",
+                              "observation_clients", "former_clients"}) {
       sqlite::Statement row = connection.prepare(fmt::format("SELECT * FROM {}", table));
       sqlite::Statement names = connection.prepare(
           fmt::format("SELECT count(*) FROM pragma_table_info('{}')", table));
@@ -63,10 +64,10 @@ std::string fill_to_verify(const fs::path& directory) {
     CHECK(found.head == node.machine().counters().audit_hash);
     CHECK(found.rows > found.entries + node.machine().allocation_count());
   }
-  for (const char* table : {"idempotency", "outcomes"}) {
+  for (const char* table : {"idempotency", "outcomes", "former_clients"}) {
     sqlite::Connection connection(directory / "state.db", sqlite::OpenMode::existing);
     REQUIRE_MESSAGE(connection.prepare(fmt::format("SELECT 1 FROM {}", table)).step(),
-                    "all keys of a table have expired, so apply another number of commands");
+                    "a table is empty, so apply another number of commands");
   }
   return read_file(directory / "state.db");
 }

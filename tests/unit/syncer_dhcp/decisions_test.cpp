@@ -62,8 +62,8 @@ TEST_CASE("a failed export is retried after one to five seconds, even if the pla
 }
 
 TEST_CASE("the time of the last success is read back from the metrics") {
-  CHECK(last_success_in(metrics_text({true, 7, 1'800'000'000})) == 1'800'000'000);
-  CHECK(last_success_in("") == 0);
+  CHECK(last_success_in(metrics_text({true, 7, 1'800'000'000}, "a_"), "a_") == 1'800'000'000);
+  CHECK(last_success_in(metrics_text({true, 7, 1'800'000'000}, "a_"), "b_") == 0);
 }
 
 TEST_CASE("a lease database that is only in memory is found, also in an included file") {

@@ -92,7 +92,7 @@ TEST_CASE("comparison: pools are compared by their addresses") {
         "+pool 10.0.0.8-10.0.0.11 leaves out the occupied 10.0.0.9+host duid 01 (10.0.0.9) is new");
   const auto with_option = pools(R"(, "option-data": [{"code": 26, "data": "1400"}])");
   CHECK(kea_differences(with_option.first + host, with_option.second + host) ==
-        "!host duid 01 (10.0.0.9) loses option 26 1400");
+        "!host duid 01 (10.0.0.9) loses option interface-mtu 1400");
 }
 
 TEST_CASE("comparison: a host of dhcpd has the settings of its groups") {

@@ -53,11 +53,12 @@ TEST_CASE("Kea: a setting that the plan cannot hold is ignored, and hides the ou
     CHECK(std::ranges::count(all.ignored, kind, &Ignored::kind) == 1);
 }
 
-TEST_CASE("Kea: an IPv6 subnet gets no DHCP settings") {
+TEST_CASE("Kea: an IPv6 subnet gets the DHCP settings of its family") {
   const Read all = read(Format::kea, R"({"Dhcp6": {
+    "option-data": [{"code": 23, "data": "2001:DB8::53"}, {"code": 6, "data": "10.0.0.53"}],
     "subnet6": [{"subnet": "2001:db8::/64", "valid-lifetime": 600}]}})");
-  CHECK(imported_kea_metadata<NetworkRow>(all, 0).empty());
-  CHECK(all.ignored == std::vector<Ignored>{{"valid-lifetime", 1}});
+  CHECK(imported_kea_metadata<NetworkRow>(all, 0) ==
+        ipam::Metadata{{"dhcp.dns", "2001:db8::53"}, {"dhcp.lease", "600"}});
 }
 
 TEST_CASE("Kea: an option that also has a value for a class is not copied to subnets") {

@@ -4,6 +4,7 @@ test('transfer', executable('test_transfer', 'dhcp_reader_test.cpp', 'netbox_rea
   'values_test.cpp', 'writer_test.cpp', 'zone_test.cpp', 'vlan_rows_test.cpp',
   'dhcp_grammar_test.cpp',
   'kea_settings_test.cpp',
+  'dhcp_options_test.cpp',
   'device_readers_test.cpp',
   'import_gaps_test.cpp',
   'migrated_values_test.cpp',

@@ -198,6 +198,8 @@ GET /observations?limit=100&within=$container_cidr&count=true
 GET /observations/summary?vrf=default
 GET /networks/$subnet/observations
 GET /networks/$subnet/vacated => nothing
+GET /networks/$subnet/dhcp-options => nothing
+GET /observations/clients?q=nobody => nothing
 GET /networks/$pool/observations?limit=100&from=$pool_ip
 admin: GET /audit?limit=50
 admin: GET /audit?limit=50&resource=$subnet

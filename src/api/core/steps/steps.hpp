@@ -34,6 +34,7 @@ inline constexpr std::size_t list_step_bytes = 128 << 10;
 // A piece of a body is sent at the end of the step in which it reaches this size.
 inline constexpr std::size_t list_piece_bytes = 64 << 10;
 
+class MacVendors;
 class PastPlans;
 
 // The node's state during one step.
@@ -43,7 +44,8 @@ struct View {
   ipam::Revision plan_changed;  // No VRF and no network has changed after this revision.
   PastPlans& past_plans;
   std::string_view client = {};
-  ipam::CommandVersion version = {};  // A command proposed now is decided by this version.
+  ipam::CommandVersion version = {};    // A command proposed now is decided by this version.
+  const MacVendors* vendors = nullptr;  // If there are any, they outlive every request.
 };
 
 using ipam::Decided;

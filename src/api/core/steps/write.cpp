@@ -188,7 +188,7 @@ Task<const Decided*> propose(Steps& steps, Write& write) {
     if (!has_key || write.early_response->status >= 500) co_await respond_early(steps, write);
     if_key_is_unknown = store_early_response(write, steps.view().version);
   }
-  const std::vector<std::string> warnings = metadata_warnings(write.command.body);
+  const std::vector<std::string> warnings = metadata_warnings(write.command.body, steps.state());
   co_await WriteSteps::propose(steps, write.command);
 
   const Decided* const decided = steps.decided();

@@ -10,6 +10,7 @@
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
 #include "api/core/warnings.hpp"
+#include "api/discovery/client_history.hpp"
 #include "api/filter/finding.hpp"
 #include "api/query/past_plan.hpp"
 #include "api/routes/addresses/nat_list.hpp"
@@ -31,6 +32,7 @@ struct WantedAddress {
   ipam::VrfReference vrf;
   Caller caller;
   std::uint64_t limit = 0;
+  bool is_at_date = false;
 };
 
 // The facts about an address, apart from its previous holders.
@@ -44,11 +46,13 @@ struct Known {
   // VRF-limited caller, deleted networks are excluded too.
   ipam::NetworkFilter networks = {};
   bool vrf_exists = true;
+  ipam::VrfId vrf = {};
   std::optional<ipam::TimeMs> quarantine_ends_at;
   std::optional<ipam::Reservation> reservation;  // that covers the address, whoever has it
   std::optional<ipam::VacatedRange> vacated;     // The same holds here.
   std::optional<Finding> finding;                // if the address was observed
   ipam::Day newest_day = 0;                      // of the network's observations
+  ClientHistory clients = {};
 };
 
 // Returns the facts that follow from the VRFs and networks.
@@ -59,6 +63,7 @@ Known look_at_plan(const ipam::StateMachine& state, const ipam::Address& address
   known.vrf_exists = vrf != nullptr && caller.may_see(vrf->id);
   if (!known.vrf_exists) return known;
   const ipam::Prefix alone{address, ipam::bits_of(address.family)};
+  known.vrf = vrf->id;
   if (caller.is_limited()) {
     auto& here = known.networks.only_of.emplace();
     state.for_each_network_containing(
@@ -92,7 +97,7 @@ Known look_at(const ipam::StateMachine& state, const ipam::Address& address,
               const ipam::VrfReference& reference, const Caller& caller) {
   Known known = look_at_plan(state, address, reference, caller);
   if (!known.vrf_exists) return known;
-  const ipam::VrfId vrf = state.vrf(reference)->id;
+  const ipam::VrfId vrf = known.vrf;
   if (const auto* const range = state.vacated_range_of(address, vrf)) known.vacated = *range;
   known.nat = nat_rows_at(state, caller, vrf, address);
   if (!known.network) return known;
@@ -120,7 +125,8 @@ constexpr std::uint64_t holders_asked = history_limit_max + 1;
 
 // `holders` is ordered newest first, and may include the current holder.
 std::string address_json(const ipam::Address& address, const Known& known,
-                         const std::vector<ipam::Allocation>& holders, std::uint64_t limit) {
+                         const std::vector<ipam::Allocation>& holders, std::uint64_t limit,
+                         const View& view) {
   std::string body;
   body.reserve(2 * object_bytes_usual);
   JsonWriter json(body);
@@ -161,7 +167,8 @@ std::string address_json(const ipam::Address& address, const Known& known,
     json.raw("null");
   json.key("observation");
   if (known.finding)
-    write_finding(json, *known.finding, status_of(*known.finding, known.newest_day));
+    write_finding(json, *known.finding, status_of(*known.finding, known.newest_day),
+                  {view.state, view.vendors});
   else
     json.null();
   json.key("history");
@@ -174,6 +181,7 @@ std::string address_json(const ipam::Address& address, const Known& known,
     --limit;
   }
   json.end_array();
+  write_clients(json, known.clients);
   json.end_object();
   return body;
 }
@@ -195,10 +203,15 @@ Task<http::Response> read_current_address(Steps& steps, const WantedAddress& wan
       continue;
     }
     known.newest_day = newest.day();
+    const bool has_clients = state.may_have_former_clients() || known.finding || !known.network;
     if (is_crowded) query.networks = known.networks;
     const auto holders = co_await steps.ask<std::vector<ipam::Allocation>>(query);
-    if (is_crowded || holders.size() != holders_asked || !known.networks.is_given())
-      co_return json_response(200, address_json(wanted.address, known, holders, wanted.limit));
+    if (is_crowded || holders.size() != holders_asked || !known.networks.is_given()) {
+      if (has_clients)
+        known.clients = co_await read_clients(steps, known.vrf, wanted.address, {}, wanted.limit);
+      co_return json_response(
+          200, address_json(wanted.address, known, holders, wanted.limit, steps.view()));
+    }
     is_crowded = true;
     co_await steps.yield();
   }
@@ -286,14 +299,20 @@ Task<http::Response> read_address_at(Steps& steps, const WantedAddress& wanted, 
         co_await find_quarantine_end(steps, when, network, holders, wanted.caller);
     if (known.quarantine_ends_at) known.status = "quarantined";
   }
+  const auto* const time = std::get_if<ipam::TimeMs>(&moment);
+  const ipam::TimeMs last =
+      time != nullptr ? *time : when.time.value_or(steps.state().counters().now);
+  const AskedPeriod period{wanted.is_at_date ? last + 1 - ipam::day_ms : last, last};
+  known.clients = co_await read_clients(steps, known.vrf, wanted.address, period, wanted.limit);
   http::Response response = list_head(when.revision);
-  response.body = address_json(wanted.address, known, holders, wanted.limit);
+  response.body = address_json(wanted.address, known, holders, wanted.limit, steps.view());
   if (known.status == "free" && !reservation.is_known)
     add_warnings(response, {"The address may have been reserved, because the history of "
                             "reservations begins later."});
-  if (!known.allocation && known.reservation && ipam::is_dhcp_pool(*known.reservation))
-    add_warnings(response, {"The address was in a DHCP pool. Past leases are unknown, so check "
-                            "the log of the DHCP server."});
+  if (!known.allocation && known.reservation && ipam::is_dhcp_pool(*known.reservation) &&
+      !known.clients.covers(period))
+    add_warnings(response, {"The address was in a DHCP pool, but no imported lease covers that "
+                            "time, so check the log of the DHCP server."});
   co_return response;
 }
 
@@ -310,7 +329,8 @@ Body get_address(const Call& call) {
   const ipam::VrfReference vrf = name ? parse_vrf(*name) : ipam::vrf_default;
   const auto moment = read_moment(call.query);
   if (!moment) return Answer{moment.error()};
-  auto start = [wanted = WantedAddress{*address, vrf, call.caller, *limit},
+  const bool is_at_date = *moment && is_date(*call.query.find("at"));
+  auto start = [wanted = WantedAddress{*address, vrf, call.caller, *limit, is_at_date},
                 at = *moment](Steps& steps) {
     return at ? read_address_at(steps, wanted, *at) : read_current_address(steps, wanted);
   };

@@ -11,6 +11,7 @@
 #include "ipam/index/texts/text_index.hpp"
 #include "ipam/index/usage/shortage.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
+#include "ipam/model/addresses/duid.hpp"
 #include "ipam/model/addresses/host_macs.hpp"
 #include "ipam/model/addresses/sighting_rules.hpp"
 
@@ -243,6 +244,25 @@ std::vector<const NetworkState*> AddressPlan::networks_over(VrfId vrf, const Add
   return found;
 }
 
+const Quarantine* AddressPlan::first_quarantine_over(VrfId vrf, const AddressRange& range) const {
+  // Each pass covers addresses that have the same most specific network.
+  for (Address from = range.first;; ++from.value) {
+    const NetworkState* const state = network_of(vrf, from);
+    Address last =
+        state != nullptr ? std::min(range.last, state->network.prefix.last()) : range.last;
+    vrfs_.at(vrf).tree.visit_from({from, bits_of(from.family) + 1}, [&](const NetworkState& next) {
+      if (next.network.prefix.base <= last) last.value = next.network.prefix.base.value - 1;
+      return false;
+    });
+    if (state != nullptr)
+      if (const Quarantine* const found =
+              first_quarantine_in(state->network.id, from.value, last.value))
+        return found;
+    if (last == range.last) return nullptr;
+    from = last;
+  }
+}
+
 void AddressPlan::replace_vacated(VacatedRange place, bool is_put) {
   const VacatedRange* const there = vacated_.first_in(place.vrf, place.first, place.first.value);
   ASSERT(there != nullptr ? there->first == place.first : is_put);
@@ -320,7 +340,8 @@ SightingContext AddressPlan::sighting_context(const NetworkState& state, const A
                          state.network.gateway() != address,
           .departures = std::move(departures),
           .began_at = began_at,
-          .recorded_macs = recorded_macs(host)};
+          .recorded_macs = recorded_macs(host),
+          .planned_duid = duid_of(host)};
 }
 
 void AddressPlan::add_departure(const Departure& departure) {

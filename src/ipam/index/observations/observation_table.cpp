@@ -32,6 +32,14 @@ base::Bytes pack_observation(const Observation& one) {
   out.varint(one.partial_days);
   out.varint(std::uint64_t{one.released_on} << 8 | one.evidence);
   out.string(one.hostname);
+  if (const LeaseClient& client = one.client; client.exists()) {
+    // The client usually has the observation's MAC address and name, which then take one byte.
+    out.varint(static_cast<std::uint64_t>(client.since));
+    out.varint(client.last_day);
+    out.varint(client.mac ^ one.mac);
+    out.string(client.duid);
+    if (client.hostname != one.hostname) out.string(client.hostname);
+  }
 
   base::Bytes bytes(1, static_cast<char>(bits_of(one.address.family) / 8));
   if (one.address.family == Family::ipv4)
@@ -70,6 +78,12 @@ Observation PackedObservation::unpacked(VrfId vrf) const {
   one.released_on = static_cast<Day>(trace >> 8);
   one.evidence = static_cast<EvidenceSet>(trace);
   one.hostname = in.string();
+  if (in.remaining() == 0) return one;
+  one.client.since = static_cast<TimeMs>(in.varint());
+  one.client.last_day = static_cast<Day>(in.varint());
+  one.client.mac = in.varint() ^ one.mac;
+  one.client.duid = in.string();
+  one.client.hostname = in.remaining() == 0 ? one.hostname : std::string(in.string());
   return one;
 }
 

@@ -13,11 +13,13 @@
 namespace ipam {
 
 using Day = std::uint32_t;  // UTC days since 1970
+inline constexpr TimeMs day_ms = 86'400'000;
 // REQUIRES: 0 <= time <= time_ms_max.
-constexpr Day day_of(TimeMs time) { return static_cast<Day>(time / 86'400'000); }
+constexpr Day day_of(TimeMs time) { return static_cast<Day>(time / day_ms); }
+constexpr TimeMs start_of(Day day) { return day * day_ms; }
 // Formats the day like "2024-01-15".
 inline std::string date_text(Day day) {
-  const std::string time = to_rfc3339(TimeMs{day} * 86'400'000);
+  const std::string time = to_rfc3339(start_of(day));
   return time.substr(0, time.find('T'));
 }
 
@@ -43,6 +45,30 @@ using EvidenceSet = std::uint8_t;
 inline constexpr EvidenceSet seen_in_cache = 1, seen_as_lease = 2;
 inline constexpr EvidenceSet seen_by_reply = 4, seen_by_ping = 8;
 
+// The client that had the latest lease on an address. Only leases change it, because a router's
+// stale entry would name the wrong person.
+struct LeaseClient {
+  TimeMs since = 0;  // The time of the first import that showed the client.
+  Day last_day = 0;
+  MacNumber mac = 0;
+  std::string duid = {};
+  std::string hostname = {};
+
+  bool exists() const { return mac != 0 || !duid.empty(); }
+
+  static void fields(auto& it, auto visit) {
+    visit(it.since, it.last_day, it.mac, it.duid, it.hostname);
+  }
+  friend bool operator==(const LeaseClient&, const LeaseClient&) = default;
+};
+
+// Compares two clients or sightings. A DUID outlasts a network card, so it decides if both have
+// one.
+bool is_same_client(const auto& one, const auto& other) {
+  if (!one.duid.empty() && !other.duid.empty()) return one.duid == other.duid;
+  return one.mac != 0 && one.mac == other.mac;
+}
+
 struct Observation {
   VrfId vrf = vrf_default;
   Address address = {};
@@ -62,6 +88,7 @@ struct Observation {
   EvidenceSet evidence = 0;
   // If this is not 0, the observation is only a trace of a host whose allocation ended on that day.
   Day released_on = 0;
+  LeaseClient client = {};
 
   // Returns the last day on which a complete scan saw the address, or 0 if none did.
   constexpr Day last_scanned() const { return last_seen - partial_days; }
@@ -69,7 +96,7 @@ struct Observation {
   static void fields(auto& it, auto visit) {
     visit(it.vrf, it.address, it.first_seen, it.last_seen, it.hostname, it.mac, it.mac_seen,
           it.other_mac, it.other_mac_seen, base::since(6, it.partial_days),
-          base::since(7, it.evidence), base::since(7, it.released_on));
+          base::since(7, it.evidence), base::since(7, it.released_on), base::since(14, it.client));
   }
   friend bool operator==(const Observation&, const Observation&) = default;
 };
@@ -95,11 +122,12 @@ struct Sighting {
   // The source may have missed other hosts of the network, so their absence means nothing.
   bool is_partial = false;
   Evidence evidence = Evidence::unstated;
-  MacNumber rival = 0;  // This other host replied to the same scan for an address in a pool.
+  MacNumber rival = 0;    // This other host replied to the same scan for an address in a pool.
+  std::string duid = {};  // It is normalized, and counts only for a lease.
 
   static void fields(auto& it, auto visit) {
     visit(it.address, it.day, it.mac, it.hostname, base::since(6, it.is_partial),
-          base::since(7, it.evidence), base::since(7, it.rival));
+          base::since(7, it.evidence), base::since(7, it.rival), base::since(14, it.duid));
   }
   friend bool operator==(const Sighting&, const Sighting&) = default;
 };

@@ -227,6 +227,46 @@ Observation follow_devices(Observation known, const Sighting& sighting,
   return *std::move(record);
 }
 
+std::optional<Observation> merge_host(const Observation* known, VrfId vrf, const Sighting& sighting,
+                                      const SightingContext& context) {
+  if (!context.follows_devices) return merge_sighting(known, vrf, sighting, context);
+  Sighting of_host = sighting;
+  of_host.mac = main_mac(context.recorded_macs, sighting.mac);
+  if (known == nullptr) return merge_sighting(nullptr, vrf, of_host, context);
+  Observation record =
+      follow_devices(with_main_mac(*known, context.recorded_macs), of_host, context);
+  if (record == *known) return std::nullopt;
+  return record;
+}
+
+// An allocation's own device does not become a client, because the history of allocations has it.
+// An adopted client has not left, so its stay continues.
+LeaseClient client_after(LeaseClient client, const Sighting& lease, const SightingContext& context,
+                         TimeMs now) {
+  const bool is_new = !is_same_client(client, lease) || lease.day > client.last_day + 1;
+  if (is_new && (std::ranges::contains(context.recorded_macs, lease.mac) ||
+                 (!lease.duid.empty() && lease.duid == context.planned_duid)))
+    return {};
+  if (is_new)
+    client = {.since = lease.day < day_of(now) ? std::max(client.since, start_of(lease.day)) : now};
+  // Servers that disagree about a name or a MAC address must not cause a write with each report.
+  const bool is_later = std::exchange(client.last_day, lease.day) < lease.day;
+  if (lease.mac != 0 && (is_later || client.mac == 0)) client.mac = lease.mac;
+  if (!lease.duid.empty()) client.duid = lease.duid;
+  if (!lease.hostname.empty() && (is_later || client.hostname.empty()))
+    client.hostname = lease.hostname;
+  return client;
+}
+
+// Another DUID replaces the host, whose name and MAC address must not pass to its successor.
+Observation without_replaced_client(Observation known, const Sighting& lease) {
+  if (lease.duid.empty() || known.client.duid.empty() || lease.duid == known.client.duid)
+    return known;
+  known.hostname.clear();
+  if (lease.mac == 0 && known.client.mac != 0) drop_device(known, known.client.mac);
+  return known;
+}
+
 }  // namespace
 
 std::optional<Departure> former_holder(const Sighting& sighting, const SightingContext& context) {
@@ -239,13 +279,22 @@ std::optional<Departure> former_holder(const Sighting& sighting, const SightingC
 
 std::optional<Observation> merged(const Observation* known, VrfId vrf, const Sighting& sighting,
                                   const SightingContext& context) {
-  if (!context.follows_devices) return merge_sighting(known, vrf, sighting, context);
-  Sighting of_host = sighting;
-  of_host.mac = main_mac(context.recorded_macs, sighting.mac);
-  if (known == nullptr) return merge_sighting(nullptr, vrf, of_host, context);
-  Observation record =
-      follow_devices(with_main_mac(*known, context.recorded_macs), of_host, context);
-  if (record == *known) return std::nullopt;
+  const bool names_client = context.reported_at && sighting.evidence == Evidence::lease &&
+                            (sighting.mac != 0 || !sighting.duid.empty()) &&
+                            (known == nullptr || sighting.day >= known->client.last_day);
+  if (!names_client) {
+    std::optional<Observation> record = merge_host(known, vrf, sighting, context);
+    if (record && known != nullptr) record->client = known->client;
+    return record;
+  }
+  std::optional<Observation> record;
+  if (known != nullptr) record = without_replaced_client(*known, sighting);
+  if (auto next = merge_host(record ? &*record : nullptr, vrf, sighting, context))
+    record = std::move(next);
+  if (!record) return std::nullopt;
+  record->client = client_after(known != nullptr ? known->client : LeaseClient(), sighting, context,
+                                *context.reported_at);
+  if (known != nullptr && *record == *known) return std::nullopt;
   return record;
 }
 

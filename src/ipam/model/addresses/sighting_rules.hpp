@@ -32,6 +32,10 @@ struct SightingContext {
   Revision began_at = {};  // The scan began at this revision, which is 0 if it is unknown.
   std::vector<MacNumber> recorded_macs = {};
   bool follows_devices = true;  // A decision sets this to Rules::discovery_follows_devices.
+  std::string planned_duid = {};
+  // The time of the report. Without it, as before Rules::clients_are_remembered, a lease changes no
+  // client.
+  std::optional<TimeMs> reported_at = {};
 };
 
 // Returns the departure of the former holder, if the sighting is only a trace of that host.

@@ -8,6 +8,7 @@
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/model/addresses/host_macs.hpp"
 #include "ipam/model/addresses/sighting_rules.hpp"
+#include "ipam/rules/addresses/former_clients.hpp"
 #include "ipam/rules/addresses/moved_observations.hpp"
 #include "ipam/rules/addresses/vacating.hpp"
 
@@ -318,6 +319,8 @@ void forget_outdated(AddressPlan& plan, std::vector<Change>& changes) {
       });
   }
   for (const ObservationsDeleted& one : outdated) {
+    end_stay(plan, plan.observations().find(one.vrf, one.first).unpacked(one.vrf),
+             start_of(plan.today()), changes);
     plan.remove_observations(one.vrf, one.first, one.last.value);
     changes.emplace_back(one);
   }

@@ -54,9 +54,10 @@ std::optional<ProtectedFrom> protection_of_move(const Decision& decision, const 
 
 // A lease outlasts the release of its host, so the result is that of importing it again afterwards.
 void keep_lease(Decision& decision, const NetworkState& state, const Observation& seen) {
-  const Sighting lease{seen.address, seen.last_seen, seen.mac, seen.hostname, true,
-                       Evidence::lease};
-  const SightingContext context = decision.plan.sighting_context(state, seen.address, {});
+  Sighting lease{seen.address, seen.last_seen, seen.mac, seen.hostname, true, Evidence::lease};
+  if (seen.client.mac == seen.mac) lease.duid = seen.client.duid;
+  SightingContext context = decision.plan.sighting_context(state, seen.address, {});
+  if (decision.rules.clients_are_remembered) context.reported_at = decision.counters.now;
   put_observations(decision, seen.vrf, {merged(nullptr, seen.vrf, lease, context).value()});
 }
 
@@ -68,7 +69,7 @@ void forget_ended_host(Decision& decision, VrfId vrf, const Allocation& ended, E
     return note_remaining_host(decision, vrf, ended);
   if (!decision.rules.releases_keep_other_devices) {
     if (ending == Ending::release || !decision.rules.expiry_keeps_observations)
-      decision.delete_observations(vrf, ended.first, ended.last);
+      decision.end_observations(vrf, ended.first, ended.last);
     return;
   }
   const auto& observations = decision.plan.observations();
@@ -107,7 +108,7 @@ void forget_ended_host(Decision& decision, VrfId vrf, const Allocation& ended, E
       pooled = AddressRange{pooled ? pooled->first : seen.address, seen.address};
     return true;
   });
-  for (const AddressRange& run : runs) decision.delete_observations(vrf, run.first, run.last);
+  for (const AddressRange& run : runs) decision.end_observations(vrf, run.first, run.last);
   for (const Observation& lease : leases) keep_lease(decision, state, lease);
   if (pooled && ending == Ending::release)
     decision.warn(fmt::format("A host was recently seen at {}, which returns to a DHCP pool. Make "

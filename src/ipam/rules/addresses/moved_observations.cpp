@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "ipam/rules/addresses/former_clients.hpp"
 #include "ipam/rules/addresses/gateways.hpp"
 
 namespace ipam {
@@ -76,6 +77,9 @@ void put_observations(Decision& decision, VrfId vrf, std::vector<Observation> ob
     const PackedObservation there = decision.plan.observations().find(vrf, observation.address);
     if (there && there.last_seen() > observation.last_seen) continue;
     observation.vrf = vrf;
+    if (there)
+      end_replaced_stay(decision.plan, there.unpacked(vrf), observation, decision.counters.now,
+                        decision.changes);
     decision.plan.put_observation(observation);
     decision.changes.emplace_back(ObservationPut{std::move(observation)});
   }

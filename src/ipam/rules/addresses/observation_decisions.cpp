@@ -3,10 +3,12 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 
 #include "ipam/index/usage/shortage.hpp"
 #include "ipam/model/addresses/sighting_rules.hpp"
 #include "ipam/model/records/audit_actions.hpp"
+#include "ipam/rules/addresses/former_clients.hpp"
 #include "ipam/rules/decision.hpp"
 
 namespace ipam {
@@ -19,6 +21,7 @@ constexpr std::size_t audited_addresses_max = 10;
 struct ObservedChanges {
   std::map<Address, Observation> records;
   std::map<NetworkId, const NetworkState*> networks;  // These networks are pruned.
+  std::vector<Change> former_clients;
   std::size_t new_records = 0;
   std::uint64_t recorded = 0;
 };
@@ -40,9 +43,13 @@ ObservedChanges merge_sightings(const Decision& decision, VrfId vrf, const Obser
       known = stored.unpacked(vrf);
     SightingContext context = plan.sighting_context(*state, sighting.address, command.began_at);
     context.follows_devices = decision.rules.discovery_follows_devices;
+    if (decision.rules.clients_are_remembered) context.reported_at = decision.counters.now;
     auto record = merged(known ? &*known : nullptr, vrf, sighting, context);
     if (!record) continue;
-    if (!known) ++found.new_records;
+    if (known)
+      end_replaced_stay(plan, *known, *record, decision.counters.now, found.former_clients);
+    else
+      ++found.new_records;
     ++found.recorded;
     found.records.insert_or_assign(sighting.address, *std::move(record));
   }
@@ -151,7 +158,7 @@ void record_absence(Decision& decision, VrfId vrf, Absence absence) {
   const bool is_allocated{state->first_allocation_in(address.value, address.value)};
   const std::optional<Observation> rest = after_absence(known, absence, is_allocated);
   if (!rest) {
-    decision.delete_observations(vrf, address, address);
+    decision.end_observations(vrf, address, address);
   } else if (*rest != known) {
     plan.put_observation(*rest);
     decision.changes.emplace_back(ObservationPut{*rest});
@@ -175,6 +182,14 @@ void record_pool_count(Decision& decision, VrfId vrf, PoolCount count) {
 
 }  // namespace
 
+void Decision::end_observations(VrfId vrf, const Address& first, const Address& last) {
+  plan.observations().visit(vrf, first, last.value, [&](PackedObservation one) {
+    end_stay(plan, one.unpacked(vrf), counters.now, changes);
+    return true;
+  });
+  delete_observations(vrf, first, last);
+}
+
 std::size_t Decision::delete_observations(VrfId vrf, const Address& first, const Address& last) {
   const std::size_t count = plan.remove_observations(vrf, first, last.value);
   if (count > 0) changes.push_back(ObservationsDeleted{vrf, first, last});
@@ -194,7 +209,8 @@ Outcome Decision::decide(const Observe& command) {
                              "observations; forget the observations that you no longer need",
                              found.new_records, observations_max)};
   if (rules.findings_are_audited) audit_findings(*this, vrf, found);
-  for (const Address& address : outdated) delete_observations(vrf, address, address);
+  for (const Address& address : outdated) end_observations(vrf, address, address);
+  changes.append_range(found.former_clients | std::views::as_rvalue);
   for (auto& [address, record] : found.records) {
     plan.put_observation(record);
     changes.push_back(ObservationPut{std::move(record)});
@@ -210,6 +226,8 @@ Outcome Decision::decide(const ForgetObservations& command) {
   const Vrf& vrf = state->vrf;
   const auto dismissed = dismissed_finding(*this, vrf.id, command.within);
   const std::size_t count = delete_observations(vrf.id, command.within.base, command.within.last());
+  if (rules.clients_are_remembered)
+    changes.emplace_back(FormerClientsDeleted{vrf.id, command.within.base, command.within.last()});
   if (dismissed) {
     plan.put_observation(*dismissed);
     changes.emplace_back(ObservationPut{*dismissed});

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "ipam/model/addresses/dhcp_pool.hpp"
+#include "ipam/model/addresses/duid.hpp"
 #include "ipam/model/addresses/mac.hpp"
 
 namespace ipam {
@@ -20,11 +21,14 @@ struct SharedPool {
   std::set<Address> hosts = {};
 };
 
-void add_hosts_without_mac(const NetworkState& state, U128 from, U128 last, SharedPool& pool) {
+void add_hosts_without_mac(const NetworkState& state, U128 from, U128 last, const Rules& rules,
+                           SharedPool& pool) {
   for (std::size_t read = 0; read < shared_pool_hosts_read_max; ++read) {
     const PackedAllocation host = state.first_allocation_in(from, last);
     if (!host) return;
-    if (planned_mac_of(host.unpacked()) == 0) pool.hosts.insert(host.first());
+    const Allocation whole = host.unpacked();
+    if (planned_mac_of(whole) == 0 && !(rules.exports_have_options && is_identified_by_duid(whole)))
+      pool.hosts.insert(host.first());
     if (host.last().value >= last) return;
     from = host.last().value + 1;
   }
@@ -80,7 +84,8 @@ void SharedPools::warn(ImportReport& report) const {
       if (is_dhcp_pool(*range)) {
         SharedPool& pool = pools[range->id];
         if (pool.hosts.empty()) pool.first_row = place.row;
-        add_hosts_without_mac(state, std::max(from, range->first.value), last, pool);
+        add_hosts_without_mac(state, std::max(from, range->first.value), last, decision_.rules,
+                              pool);
       }
       if (last == place.last.value) break;
       from = last + 1;

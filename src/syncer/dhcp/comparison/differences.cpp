@@ -198,7 +198,7 @@ class Comparison {
 std::vector<Difference> compare_files(transfer::ExportFormat format, std::string_view present,
                                       std::string_view wanted, const Surroundings& around) {
   const auto parse = [format, &around](std::string_view text) -> ParsedDeclarations {
-    if (format == transfer::ExportFormat::kea) return kea_declarations(text, around);
+    if (transfer::is_kea_format(format)) return kea_declarations(text, around);
     if (format == transfer::ExportFormat::dhcpd) return dhcpd_declarations(text, around);
     return dnsmasq_declarations(text);
   };

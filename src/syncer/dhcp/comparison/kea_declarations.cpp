@@ -10,10 +10,11 @@
 #include "base/text.hpp"
 #include "base/try.hpp"
 #include "client/json.hpp"
-#include "ipam/model/addresses/mac.hpp"
 #include "syncer/dhcp/comparison/declarations.hpp"
 #include "syncer/dhcp/kea_config.hpp"
+#include "syncer/dhcp/kea_host.hpp"
 #include "transfer/dhcp/kea_settings.hpp"
+#include "transfer/export/dhcp_options.hpp"
 #include "transfer/rows/skipped_addresses.hpp"
 
 namespace syncer::dhcp {
@@ -34,36 +35,55 @@ std::string opaque_text(const boost::json::value& json) {
   return fmt::format("{{{}}}", fmt::join(parts, ", "));
 }
 
-// Returns the name of a standard option that ipam writes, or an empty string. Other options need no
-// common spelling, because they reach the new file only as copies.
-std::string_view written_option_name(const boost::json::value& option) {
-  if (names_routers(option)) return "routers";
-  if (!transfer::is_one_of(string_at(option, "space"), {"", "dhcp4"})) return {};
+bool is_in_own_space(const boost::json::value& option, ipam::Family family) {
+  return transfer::is_one_of(string_at(option, "space"),
+                             {"", transfer::dhcp::kea_family(family).option_space});
+}
+
+// Returns the name of an option that ipam writes for a gateway or a key such as dhcp.dns, or an
+// empty string.
+std::string_view written_option_name(const boost::json::value& option, ipam::Family family) {
+  if (family == ipam::Family::ipv4 && names_routers(option)) return "routers";
+  if (!is_in_own_space(option, family)) return {};
   for (const transfer::dhcp::SettingKind& kind : transfer::dhcp::setting_kinds)
-    if (!kind.option_code.empty() &&
-        (string_at(option, "name") == kind.kea_name ||
-         opaque_text(client::member(option, "code")) == kind.option_code))
-      return kind.kea_name;
+    if (const transfer::dhcp::KeaName& kea = kind.in_kea(family);
+        !kea.option_code.empty() &&
+        (string_at(option, "name") == kea.name ||
+         opaque_text(client::member(option, "code")) == kea.option_code))
+      return kea.name;
   return {};
 }
 
-void add_kea_option(OpaqueSettings& settings, const boost::json::value& option) {
+// A key dhcp.option.CODE gives only the code of an option that the former file may name.
+std::string other_option_name(const boost::json::object& option, ipam::Family family) {
+  const auto code = client::whole_number_of(client::member(option, "code"));
+  const std::string_view standard = code && is_in_own_space(option, family)
+                                        ? transfer::dhcp::standard_option_name(family, *code)
+                                        : "";
+  if (!standard.empty()) return std::string(standard);
+  return client::text_of(option, option.contains("name") ? "name" : "code");
+}
+
+void add_kea_option(OpaqueSettings& settings, const boost::json::value& option,
+                    ipam::Family family) {
   if (!option.is_object()) return add_setting(settings, "option-data", opaque_text(option));
   boost::json::object rest = option.get_object();
-  std::string name(written_option_name(option));
+  std::string name(written_option_name(option, family));
   std::string data = client::text_of(rest, "data");
-  if (!name.empty() && name != "domain-name") {
+  if (!name.empty() && !transfer::is_one_of(name, {"domain-name", "domain-search"})) {
     using Node = transfer::dhcp::KeaNode;
     const Node content{.key = "data", .text = data};
     const Node notation{.key = "csv-format", .text = opaque_text(rest["csv-format"])};
-    const auto addresses =
-        transfer::dhcp::kea_option_values(Node{.children = {&content, &notation}}, true);
+    auto addresses =
+        transfer::dhcp::kea_option_values(Node{.children = {&content, &notation}}, true, family);
+    for (std::string& text : addresses)
+      if (const auto address = ipam::parse_address(text)) text = ipam::to_string(*address);
     data = fmt::format("{}", fmt::join(addresses, ", "));
     rest.erase("csv-format");
   }
-  if (name.empty()) name = client::text_of(rest, rest.contains("name") ? "name" : "code");
-  if (const auto space = string_at(option, "space"); !transfer::is_one_of(space, {"", "dhcp4"}))
-    name = fmt::format("{}.{}", space, name);
+  if (name.empty()) name = other_option_name(rest, family);
+  if (!is_in_own_space(option, family))
+    name = fmt::format("{}.{}", string_at(option, "space"), name);
   for (const char* const key : {"name", "code", "space", "data", "comment"}) rest.erase(key);
   for (const auto& [key, usual] :
        {std::pair("csv-format", "true"), std::pair("always-send", "false"),
@@ -73,7 +93,7 @@ void add_kea_option(OpaqueSettings& settings, const boost::json::value& option) 
 }
 
 // Returns the members of an object, apart from the `handled` ones.
-OpaqueSettings kea_members(const boost::json::value& owner,
+OpaqueSettings kea_members(const boost::json::value& owner, ipam::Family family,
                            std::initializer_list<std::string_view> handled) {
   OpaqueSettings settings;
   if (!owner.is_object()) return settings;
@@ -81,7 +101,7 @@ OpaqueSettings kea_members(const boost::json::value& owner,
     const std::string key(one.key());
     if (key == "comment" || transfer::is_one_of(key, handled)) continue;
     if (key == "option-data" && one.value().is_array()) {
-      for (const auto& option : one.value().get_array()) add_kea_option(settings, option);
+      for (const auto& option : one.value().get_array()) add_kea_option(settings, option, family);
     } else if (const auto text = opaque_text(one.value()); text != "[]" && text != "{}") {
       add_setting(settings, key, text);
     }
@@ -111,28 +131,35 @@ OpaqueSettings passed_on(OpaqueSettings outer, const OpaqueSettings& own) {
 }
 
 OpaqueSettings with_classes(OpaqueSettings settings, const boost::json::value& server,
-                            bool (*is_wanted)(const std::string&)) {
+                            ipam::Family family, bool (*is_wanted)(const std::string&)) {
   for (const auto& definition : list_at(server, "client-classes"))
-    for (const auto& [name, text] : without_unset(kea_members(definition, {})))
+    for (const auto& [name, text] : without_unset(kea_members(definition, family, {})))
       if (is_wanted(name))
         add_setting(settings, name,
                     fmt::format("{} for the class {}", text, string_at(definition, "name")));
   return settings;
 }
 
-Declaration kea_host(const boost::json::value& json, const std::string& subnet) {
-  Declaration host{.kind = Declaration::Kind::host, .own = without_unset(kea_members(json, {}))};
+Declaration kea_host(const boost::json::value& json, const std::string& subnet,
+                     ipam::Family family) {
+  const KeaHost known = kea_host_of(family, json);
+  Declaration host{.kind = Declaration::Kind::host,
+                   .own = without_unset(kea_members(json, family, {}))};
   for (const std::string key : {"hw-address", "client-id", "duid", "circuit-id", "flex-id"}) {
     const auto identifier = host.own.extract(key);
     if (identifier.empty()) continue;
-    const std::string& text = identifier.mapped();
-    const auto mac = ipam::parse_mac(text.starts_with("0x") ? text.substr(2) : text);
-    host.name = key == "hw-address" && mac ? *mac : fmt::format("{} {}", key, text);
+    const bool is_known = key == known.identifier.type;
+    host.name = is_known ? known.identifier.value : identifier.mapped();
+    if (!is_known || key != "hw-address") host.name.insert(0, key + ' ');
     break;
   }
-  const auto address = host.own.extract("ip-address");
-  host.place = address.empty() ? subnet : address.mapped();
-  add_setting(host.own, address.empty() ? "subnet" : address_setting, host.place);
+  host.own.erase("ip-address");
+  host.own.erase("ip-addresses");
+  host.place = known.addresses.empty() ? subnet : known.first_address();
+  if (known.addresses.empty())
+    add_setting(host.own, "subnet", subnet);
+  else
+    add_setting(host.own, address_setting, fmt::format("{}", fmt::join(known.addresses, ", ")));
   return host;
 }
 
@@ -142,13 +169,14 @@ std::expected<void, std::string> add_kea_subnet(
   const auto prefix = parse_kea_prefix(string_at(subnet, "subnet"));
   if (!prefix) return std::unexpected("an entry has no valid \"subnet\"");
   const std::string name = ipam::to_string(*prefix);
+  const ipam::Family family = prefix->base.family;
   for (const char* const key : {"pools", "reservations"})
     if (const auto& list = client::member(subnet, key); !list.is_null() && !list.is_array())
       return std::unexpected(fmt::format("\"{}\" of {} is not a list", key, name));
-  OpaqueSettings own = kea_members(subnet, {"subnet", "pools", "reservations"});
+  OpaqueSettings own = kea_members(subnet, family, {"subnet", "pools", "reservations"});
   if (own.contains(id_setting) && own.at(id_setting) == "0") own.erase(id_setting);
   const auto inner = std::make_shared<const OpaqueSettings>(
-      with_classes(passed_on(*outer, own), server, is_field_setting));
+      with_classes(passed_on(*outer, own), server, family, is_field_setting));
   all.push_back({Declaration::Kind::subnet, name, "", own, outer, {prefix->base, prefix->last()}});
 
   std::map<ipam::Address, std::size_t> pool_by_end;
@@ -157,10 +185,10 @@ std::expected<void, std::string> add_kea_subnet(
     if (!range) return std::unexpected(fmt::format("a pool of {} has no valid range", name));
     pool_by_end[range->last] = all.size();
     all.push_back({Declaration::Kind::pool, transfer::range_text(*range), name,
-                   without_unset(kea_members(pool, {"pool"})), inner, *range});
+                   without_unset(kea_members(pool, family, {"pool"})), inner, *range});
   }
   for (const auto& reservation : list_at(subnet, "reservations")) {
-    Declaration host = kea_host(reservation, name);
+    Declaration host = kea_host(reservation, name, family);
     host.inherited = inner;
     // The options of a pool count as the host's own, because the host can leave the pool.
     if (const auto address = ipam::parse_address(host.place)) {
@@ -179,15 +207,16 @@ ParsedDeclarations kea_declarations(std::string_view text, const Surroundings& a
   TRY(const auto subnets, parse_kea_text(text, around.read_file));
   if (!subnets.is_null() && !subnets.is_array())
     return std::unexpected("it is not a list of subnets");
-  const auto members_of = [](const boost::json::value& owner) {
-    return kea_members(owner, {"subnet4", "shared-networks", "reservations"});
+  const boost::json::array& list = client::elements_of(subnets);
+  const ipam::Family family = list.empty() ? ipam::Family::ipv4 : family_of_subnet(list.front());
+  const auto members_of = [family](const boost::json::value& owner) {
+    return kea_members(owner, family, {"subnet4", "subnet6", "shared-networks", "reservations"});
   };
-  const auto outer = std::make_shared<const OpaqueSettings>(
-      passed_on(with_classes(passed_on({}, members_of(around.kea)), around.kea, is_option_setting),
-                members_of(enclosing_shared_network(around.kea))));
+  const auto outer = std::make_shared<const OpaqueSettings>(passed_on(
+      with_classes(passed_on({}, members_of(around.kea)), around.kea, family, is_option_setting),
+      members_of(enclosing_shared_network(around.kea))));
   Declarations all;
-  for (const auto& subnet : client::elements_of(subnets))
-    TRY_VOID(add_kea_subnet(all, subnet, around.kea, outer));
+  for (const auto& subnet : list) TRY_VOID(add_kea_subnet(all, subnet, around.kea, outer));
   return all;
 }
 

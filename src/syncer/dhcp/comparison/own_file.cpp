@@ -3,10 +3,13 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
+
 #include "base/text.hpp"
 #include "client/json.hpp"
 #include "syncer/dhcp/kea_config.hpp"
 #include "transfer/export/dhcp_writer.hpp"
+#include "transfer/export/kea_family.hpp"
 
 namespace syncer::dhcp {
 namespace {
@@ -32,26 +35,45 @@ std::string exported_elements(const boost::json::array& list, ExportedKeys keys)
 // Writes the subnet as the export does, and omits whatever an export cannot contain.
 std::string exported_subnet(const boost::json::value& subnet) {
   const auto prefix = parse_kea_prefix(string_at(subnet, "subnet")).value_or(ipam::Prefix());
-  auto members =
-      exported_members(subnet, {"subnet", "valid-lifetime", "next-server", "boot-file-name"});
+  const ipam::Family family = prefix.base.family;
+  const bool is_ipv6 = family == ipam::Family::ipv6;
+  // The synchronization puts this member before those of the export.
+  auto members = is_ipv6 ? exported_members(subnet, {"interface"}) : std::vector<std::string>();
+  members.push_back(fmt::format("\"id\": {}", transfer::dhcp::derived_subnet_id(prefix)));
+  members.append_range(
+      exported_members(subnet, {"subnet", "valid-lifetime", "next-server", "boot-file-name"}));
+  if (is_ipv6)
+    for (const auto& timer : transfer::dhcp::ipv6_lease_timers)
+      members.append_range(exported_members(subnet, {timer.first}));
+  const auto is_written = [family](const boost::json::value& option) {
+    const std::string_view name = string_at(option, "name");
+    const auto names_it = [&](const auto& kind) {
+      return !kind.in_kea(family).option_code.empty() && kind.in_kea(family).name == name;
+    };
+    return is_coded_option(option) ||
+           (client::member(option, "code").is_null() &&
+            client::member(option, "csv-format").is_null() &&
+            (name == "routers" || std::ranges::any_of(transfer::dhcp::setting_kinds, names_it)));
+  };
   boost::json::array options;
   for (const auto& option : list_at(subnet, "option-data"))
-    if (transfer::is_one_of(string_at(option, "name"),
-                            {"routers", "domain-name-servers", "domain-name", "ntp-servers"}))
-      options.push_back(option);
+    if (is_written(option)) options.push_back(option);
   if (!options.empty())
     members.push_back(
-        fmt::format("\"option-data\": [{}]", exported_elements(options, {"name", "data"})));
+        fmt::format("\"option-data\": [{}]",
+                    exported_elements(options, {"name", "code", "csv-format", "data"})));
   const auto add_list = [&](std::string_view key, ExportedKeys keys) {
     const std::string list = exported_elements(list_at(subnet, key), keys);
     members.push_back(list.empty() ? fmt::format("\"{}\": []", key)
                                    : fmt::format("\"{}\": [\n      {}\n    ]", key, list));
   };
   add_list("pools", {"pool"});
-  add_list("reservations",
-           {"hw-address", "ip-address", "hostname", "next-server", "boot-file-name"});
-  return fmt::format("\n  {{\n    \"id\": {},\n    {}\n  }}",
-                     static_cast<std::uint32_t>(prefix.base.value), fmt::join(members, ",\n    "));
+  if (is_ipv6)
+    add_list("reservations", {"hw-address", "duid", "ip-addresses", "hostname"});
+  else
+    add_list("reservations",
+             {"hw-address", "ip-address", "hostname", "next-server", "boot-file-name"});
+  return fmt::format("\n  {{\n    {}\n  }}", fmt::join(members, ",\n    "));
 }
 
 }  // namespace
