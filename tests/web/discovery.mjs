@@ -1,6 +1,6 @@
 // Observations in the map, the table, the address panel and the overview, and their adoption.
 import {api, check, flow, heading, until, way} from './browser.mjs';
-import {checkAccessible, checkEqual, checkFitsPhone, dialog, pane, press, submit, visit}
+import {checkAccessible, checkEqual, checkFitsPhone, dialog, openMore, pane, press, submit, visit}
   from './steps.mjs';
 
 const vrf = 'discovery';
@@ -240,3 +240,48 @@ await flow('a subnet shows what it inherits, and its site shows an observed host
   await pane(page).getByRole('link', {name: 'Seen', exact: true}).last().click();
   await page.locator('.site-map canvas[aria-label$="observed host"]').waitFor();
 }, {hash: `#/vrf/${vrf}/details/10.90.9.0/24`});
+
+await api('networks', {vrf, cidr: '10.91.0.0/16',
+  metadata: {'dhcp.option.150': '10.0.0.5', 'dhcp.option.121': '0.0.0.0/0 gateway'}});
+await api('networks', {vrf, cidr: '10.91.1.0/24', metadata: {'dhcp.option.66': '<b>tftp'}});
+
+await flow('a subnet shows its DHCP options with their names and sources', async (page) => {
+  const card = page.getByRole('region', {name: 'DHCP options'});
+  for (const text of ['10.0.0.5 (from 10.91.0.0/16)', 'tftp-server-address', '<b>tftp',
+    'tftp-server-name', 'This key is ignored: a route names the gateway'])
+    await card.getByText(text).waitFor();
+  checkEqual(await page.getByRole('region', {name: 'Metadata'}).count(), 0);
+  await checkAccessible(page, '#network');
+}, {hash: `#/vrf/${vrf}/details/10.91.1.0/24`});
+
+const lan6 = await api('networks', {vrf, cidr: '2001:db8:91::/64'});
+const duid = (host) => `00:03:00:01:02:00:00:00:91:0${host}`;
+const lease = (host, more) => observe({ip: '2001:db8:91::5', duid: duid(host),
+  hostname: `visitor-${host}`, evidence: 'lease', ...more});
+await api('allocations', {network_id: lan6.id, ip: '2001:db8:91::9', hostname: 'sensor',
+  mac: 'b8:27:eb:00:91:02'});
+await lease(1);
+await lease(2, {mac: 'b8:27:eb:00:91:02'});
+
+await flow('a former DHCP client is found, and its successor is adopted', async (page) => {
+  await page.getByRole('combobox', {name: 'Search'}).fill('visitor-1');
+  await page.getByText('Press Enter to search former DHCP clients').waitFor();
+  await page.keyboard.press('Enter');
+  await page.getByText('The times are those of the lease imports').waitFor();
+  await page.getByRole('row', {name: /visitor-1.*left by/}).getByText('2001:db8:91::5').click();
+  const clients = sheet(page).getByRole('region', {name: 'DHCP clients'});
+  await clients.getByText(duid(1)).waitFor();
+  checkEqual(await clients.locator('b').allInnerTexts(), ['visitor-2', 'visitor-1']);
+  await sheet(page).getByText('Raspberry Pi Foundation').waitFor();
+  await sheet(page).getByRole('link', {name: '2001:db8:91::9'}).waitFor();
+  await checkAccessible(page, 'aside');
+  await api(`allocations/${(await api(`addresses/2001:db8:91::9?vrf=${vrf}`)).allocation.id}` +
+    '/release', {});
+  await press(sheet(page), 'Adopt this host');
+  await press(sheet(page), 'Edit');
+  await openMore(sheet(page));
+  checkEqual(await sheet(page).getByLabel('DUID').inputValue(), duid(2));
+  await sheet(page).getByLabel('DUID').fill(duid(3));
+  await press(sheet(page), 'Save');
+  await sheet(page).getByText(duid(3)).waitFor();
+}, at(lan6.cidr));

@@ -32,7 +32,7 @@ await flow('a pool without a reason is named, also at an earlier time', async (p
   await page.getByRole('row', {name: 'Reserved: DHCP pool'}).first().waitFor();
   await page.goto(`${page.url()}?sel=10.79.0.60&at=${new Date().toISOString()}`);
   await panel(page).getByText('Reserved: DHCP pool').waitFor();
-  await panel(page).getByText('Past leases are unknown').waitFor();
+  await panel(page).getByText('No imported lease covers that time').waitFor();
 }, at());
 
 await flow('the errors of forms have no IDs and no names of JSON fields', async (page) => {

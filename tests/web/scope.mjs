@@ -79,7 +79,7 @@ async function checkPlace(page, vrf, at, [path, sign]) {
       .count() > 0)
     files.push(await exported(pane(page), 'CSV file'));
   const buttons = await pane(page).getByRole('button', {name: /^Export (?!for)/}).all();
-  if (!at) buttons.push(...await pane(page).getByRole('button', {name: /^Export for/}).all());
+  if (!at) buttons.push(...await pane(page).getByRole('button', {name: /^Export for \w+$/}).all());
   for (const button of buttons) {
     const [file] = await Promise.all([page.waitForEvent('download'), button.click()]);
     files.push(readFileSync(await file.path()));

@@ -121,28 +121,33 @@ const macField = {name: 'mac', label: 'MAC address', isMono: true,
   hint: 'Example: 00:00:5e:00:53:01',
   isExempt: (/** @type {Values} */ {count}) => Number(count) > 1, // A block cannot have one.
   of: (/** @type {Api.Allocation} */ one) => one.metadata?.mac ?? ''};
+const duidField = {name: 'metadata.duid', label: 'DUID', isMono: true,
+  hint: 'It identifies a DHCPv6 client. Example: 00:03:00:01:00:00:5e:00:53:01',
+  of: (/** @type {Api.Allocation} */ one) => one.metadata?.duid ?? ''};
 const natField = {name: 'metadata.nat', label: 'NAT', isMono: true,
   hint: 'The outside address. Example: 203.0.113.10 or tcp/203.0.113.11:443:8443',
   of: (/** @type {Api.Allocation} */ one) => one.metadata?.nat ?? ''};
 
 /**
  * Returns the fields under "More options". Short attributes come before long ones.
+ * @param {string} place the address or the CIDR of the host, which decides its family
  * @param {Field[]} own the fields that only one form has
  */
-const furtherFields = (...own) => more([
+const furtherFields = (place, ...own) => more([
+  ...(place.includes(':') && !customField('allocation', 'duid') ? [duidField] : []),
   ...halves(...attributes.filter(({type}) => type !== 'lines'), tagsField(), ...own,
       labelField('role'), {...labelField('tenant'), hint: 'The default is that of the network.'}),
   ...(customField('allocation', 'nat') ? [] : [natField]),
   ...attributes.filter(({type}) => type === 'lines')]);
 
-/** @param {Field[]} address @param {Field[]} own */
-const newFields = (address, ...own) => withMetadata([
+/** @param {Api.Network} network @param {Field[]} address @param {Field[]} own */
+const newFields = ({cidr}, address, ...own) => withMetadata([
   textField('hostname', 'Hostname', {hint: ({hostname}) => ('hostname' in hostOf(hostname) ?
     'Example: web-01.example.com' :
     'This is not a valid hostname. It will be saved as the display name, without a DNS record.')}),
   ...(address.length > 0 ? halves(...address, macField) : [macField]),
   textField('description', 'Description'),
-  ...furtherFields({name: 'ttl', label: 'Lease duration',
+  ...furtherFields(cidr, {name: 'ttl', label: 'Lease duration',
     hint: 'Example: 8 h or 7 d'}, ...own, nameField)], 'allocation');
 
 /**
@@ -222,8 +227,9 @@ export function allocate(network, ip, seen, last) {
     }
   };
   const derive = async () => ({ip: ip || proposed,
-    ...(seen && {mac: (ip && seen.mac) ?? '', hostname: (ip && seen.hostname) ?? ''})});
-  const fields = newFields([{name: 'ip', label: 'Address',
+    ...(seen && {mac: (ip && seen.mac) ?? '', hostname: (ip && seen.hostname) ?? ''}),
+    ...(seen?.duid && {[duidField.name]: ip && seen.duid})});
+  const fields = newFields(network, [{name: 'ip', label: 'Address',
     isMono: true, value: ip || proposed, hint: (values) => (proposed && values.ip === proposed ?
       'This is the next free address.' : 'Leave empty for the next free address.')}],
   {name: 'count', label: 'Block size', type: 'number', hint: 'The number of adjacent addresses.'});
@@ -242,7 +248,7 @@ export function allocate(network, ip, seen, last) {
  * @param {Api.Reservation} reservation
  */
 export const allocateFrom = (network, {id, start, end, reason, tags}) =>
-  ask('Allocate a reserved address', 'Allocate', newFields([]),
+  ask('Allocate a reserved address', 'Allocate', newFields(network, []),
       (values, once) => makeAllocation(network, {...values, reservation_id: id}, once,
           (changed) => (network = changed))
           .catch((error) => offerToEndVacated(error, network, rangeText(start, end))),
@@ -292,7 +298,8 @@ function allocationEdit(version, twins = []) {
   };
   const fields = withMetadata([textField('hostname', 'Hostname'), nameField, macField,
     textField('description', 'Description'), ...wholeHostFields('change', twins),
-    ...furtherFields({name: 'expires_at', label: 'Lease ends', type: 'datetime-local',
+    ...furtherFields(version.data.ip, {name: 'expires_at', label: 'Lease ends',
+      type: 'datetime-local',
       of: (one) => (one.expires_at ? localTime(one.expires_at).slice(0, 16) : '')}),
   ], 'allocation', version.data);
   let isOnlyLease = false;

@@ -7,7 +7,7 @@ import {Refusal, Unconfirmed, canWrite, newKey, read, screenOf, write} from '../
 import {counted, fill, hostName, icon, make, say, sentence} from '../core/elements.js';
 import {labelOf} from '../core/custom-fields.js';
 import {vrfsOf} from '../core/place.js';
-import {actionButton, pairs, stateBadge} from '../core/widgets.js';
+import {actionButton, addressLink, pairs, stateBadge} from '../core/widgets.js';
 
 const poolTag = 'dhcp';
 const numberWidthMin = 28; // the minimum cell width in pixels for a symbol and a number
@@ -53,6 +53,10 @@ function daysAgo(time) {
   const days = daysSince(time);
   return days < 1 ? 'today' : days < 2 ? 'yesterday' : `${days} days ago`;
 }
+
+/** A node without lists of vendors omits `vendor`. @param {Api.Observation | null} [one] */
+const vendorOf = (one) =>
+  (one?.vendor === null && one.mac_is_local ? 'private (random or virtual)' : one?.vendor);
 
 const rankOf = (/** @type {{status: string}} */ {status}) =>
   (findingOf(status) ? findingNames.indexOf(status) : findings.size);
@@ -191,8 +195,13 @@ export class Observations {
       {key: 'observed_mac', label: 'Observed MAC', isMono: true, width: mac.width, isOptional: true,
         value: (one) => one.observation?.mac},
       {key: 'observed_hostname', label: 'Observed hostname', width: 160, isOptional: true,
-        value: (one) => one.observation?.hostname}];
-    return columns;
+        value: (one) => one.observation?.hostname},
+      {key: 'vendor', label: 'Vendor', width: 160, isOptional: true,
+        value: (one) => vendorOf(one.observation)},
+      {key: 'same_mac', label: 'Same MAC as', width: 160, isOptional: true,
+        value: (/** @type {Host} */ one) =>
+          one.observation?.same_mac?.map(({ip}) => ip).join(', ')}];
+    return columns.filter(({key}) => key !== 'vendor' || 'vendor' in (this.page.data[0] ?? {}));
   }
 
   /**
@@ -299,7 +308,7 @@ async function operationsFor(network, observations) {
   return observations
       .filter((one) => one.ip !== network.gateway && (!isReserved(one) || isIn(pools, one.ip)))
       .map((one) => ({op: 'allocation.create', network_id: network.id, ip: one.ip, adopt: true,
-        ...(one.mac && {mac: one.mac}),
+        ...(one.mac && {mac: one.mac}), ...(one.duid && {metadata: {duid: one.duid}}),
         ...(one.hostname && {hostname: one.hostname, unique_hostname: true}),
         ...(isReserved(one) && {force: true})}));
 }
@@ -490,12 +499,16 @@ export function sectionOf(data, adopted) {
     text && !allocation && make('span', {class: 'mono'}, text);
   const both = allocation && observation.other_mac &&
     ![observation.mac, observation.other_mac].includes(allocation.mac ?? '');
+  // The other addresses of an allocated host have their own section.
+  const sameMac = allocation?.mac === observation.mac ? [] : observation.same_mac ?? [];
   return make('section', {class: 'observed', 'aria-label': 'Discovery'},
       pairs([['Last seen', `${dayOf(observation.last_seen)} (${daysAgo(observation.last_seen)})`],
         ['First seen', dayOf(observation.first_seen)],
         ['Seen with', both ? make('span', {class: 'mono'},
             `${observation.mac} ${observation.other_mac}`) : mac(observation.mac)],
-        ['Also with', mac(observation.other_mac)],
+        ['Also with', mac(observation.other_mac)], ['Vendor', vendorOf(observation)],
+        ['Same MAC as', sameMac.length > 0 && make('div', {}, ...sameMac.map((one) => make('p', {},
+            addressLink(one.ip, network?.vrf), one.hostname && ` (${one.hostname})`)))],
         ['Seen as', observation.hostname !== allocation?.hostname && observation.hostname]]),
       isFormerHolder(observation) && !vacated && make('p', {class: 'small quiet'},
           `This host has not held the address since ${observation.released_on}. Automatic ` +

@@ -106,10 +106,9 @@ async function readHolders(/** @type {Api.AddressInfo} */ {allocation, history})
   return earlier.filter(({id}) => !own.includes(id)).slice(0, holdersMax);
 }
 
-/** Returns the `dhcp.dns` that an IPv4 network has or inherits. @param {Api.Network} network */
+/** Returns the `dhcp.dns` that a network has or inherits. @param {Api.Network} network */
 async function readNameServers(network) {
   const {vrf, cidr, parent_id: parent} = network;
-  if (cidr.includes(':')) return '';
   const serversOf = (/** @type {Api.Network} */ one) => one.metadata?.['dhcp.dns'] ?? '';
   /** @type {Api.Network[]} */
   const around = serversOf(network) || !parent ? [network] :
@@ -154,7 +153,7 @@ function serviceState({name, state}) {
  * @param {string} vrf
  * @param {Api.Allocation} allocation
  */
-function synchronizers(vrf, {hostname, mac}) {
+function synchronizers(vrf, {ip, hostname, mac, metadata}) {
   const services = isPast() ? [] : lastHealth().services.filter((one) => one.vrf === vrf);
   const [dns, dhcp] = ['dns', 'dhcp'].map((kind) => services.filter((one) => one.kind === kind));
   if (dns.length + dhcp.length === 0) return null;
@@ -167,7 +166,9 @@ function synchronizers(vrf, {hostname, mac}) {
       make('div', {}, ...list.map(serviceState)));
   return make('section', {class: 'services', 'aria-label': 'Synchronizers'}, pairs([
     ['DNS', states(inZone.length > 0 ? inZone : dns, !hostname && 'No record without a hostname')],
-    ['DHCP', states(dhcp, !mac && 'No host entry without a MAC address')]]));
+    ['DHCP', states(dhcp, !mac && (ip.includes(':') ?
+      !metadata?.duid && 'No host entry without a DUID or a MAC address' :
+      'No host entry without a MAC address'))]]));
 }
 
 /**

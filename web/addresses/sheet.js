@@ -88,6 +88,16 @@ const natSection = ({nat, allocation}) => nat && make('section', {'aria-label': 
       natFaults[status]));
   }));
 
+/** Returns the section with the present and former DHCP clients. @param {Api.AddressInfo} data */
+const clientSection = ({clients = [], clients_note: note, more_clients: hasMore}) => note &&
+  make('section', {'aria-label': 'DHCP clients'}, make('h3', {}, 'DHCP clients'),
+      ...clients.map(({hostname, mac, duid, from, until}) => make('div', {},
+          hostname && make('p', {}, make('b', {}, hostname)),
+          ...[mac, duid].map((text) => text && make('p', {class: 'small'}, mono(text))),
+          make('p', {class: 'quiet small'},
+              `From ${day(from)}, ${until ? `left by ${day(until)}` : 'seen today'}`))),
+      make('p', {class: 'quiet small'}, hasMore && 'There are earlier clients. ', note));
+
 export class Sheet extends Panel {
   /**
    * @param {{close: () => void, changed: () => Promise<void>}} actions
@@ -164,7 +174,7 @@ export class Sheet extends Panel {
       this.body.querySelector('.first')?.classList.remove('first'); // Adopting is the main action.
     this.draw(isNew, this.head(data, discovery?.noteOf(data, this.needs, changed)),
         ...(data.allocation ? [this.body, vacated, observed] : [vacated, observed, this.body]),
-      natSection(data), this.related.element);
+      natSection(data), clientSection(data), this.related.element);
   }
 
   /**
@@ -218,7 +228,7 @@ export class Sheet extends Panel {
 
   /** @param {Api.Allocation} allocation @param {Api.AddressInfo} data */
   holder(allocation, {network, reservation, nat}) {
-    const {mac, site, tenant, ...metadata} = allocation.metadata ?? {};
+    const {mac, duid, site, tenant, ...metadata} = allocation.metadata ?? {};
     const text = (/** @type {unknown} */ value) => (value ? withLinks(String(value)) : '');
     /** @type {Record<string, unknown>} */
     const fields = {...allocation};
@@ -227,7 +237,8 @@ export class Sheet extends Panel {
     const inHead = importedStatus(allocation)?.field;
     return make('section', {}, pairs([
       entry('Display name', allocation.hostname && allocation.name),
-      ['MAC address', mono(mac)], entry('Description', allocation.description),
+      ['MAC address', mono(mac)], ['DUID', !customField('allocation', 'duid') && mono(duid)],
+      entry('Description', allocation.description),
       ...forms.attributes.map(({name, label}) => entry(label, fields[name])),
       ['Block', mono(allocation.end_ip && `${allocation.ip} – ${allocation.end_ip}`)],
       entry('Reservation', reservation && [reservationName(reservation),
@@ -270,8 +281,9 @@ export class Sheet extends Panel {
     return make('section', {class: 'parts'},
         entries.some(([, value]) => value) && pairs(entries),
         why && make('p', {class: 'quiet'}, why),
-        isPast() && reservation?.tags.includes('dhcp') && make('p', {class: 'quiet'},
-            'Past leases are unknown, so check the log of the DHCP server.'),
+        isPast() && reservation?.tags.includes('dhcp') && !data.clients?.length &&
+          make('p', {class: 'quiet'},
+              'No imported lease covers that time, so check the log of the DHCP server.'),
         canHave && network && actionButton({text: 'Allocate this address', key: 'a',
           needs: needsOverride ? 'editor' : 'allocator',
           act: () => this.allocate(network, data)}, 'do first'));

@@ -17,7 +17,8 @@ const managedKeys = ['mac', 'vlan', 'vlan_name', 'vlan_group', 'vid_ranges'];
  */
 const settingKeys = {
   network: [['capacity.warn', '"no" if the network is meant to be full'],
-    ['dhcp.dns', 'Name servers, separated by commas']],
+    ['dhcp.dns', 'Name servers, separated by commas'],
+    ['dhcp.option.150', 'TFTP servers. Any other option takes its own code']],
   allocation: [['dns.aliases', 'Further DNS names, separated by commas']]};
 
 /**

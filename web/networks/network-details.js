@@ -1,6 +1,6 @@
 // The Details tab of a network, with the attributes that are not in its header, and its growth.
 import {formatRange, lastOf, maskOf} from '../core/addresses.js';
-import {screenOf} from '../core/api.js';
+import {isPast, read, screenOf} from '../core/api.js';
 import {customField, customFields, fieldEntries, labelOf} from '../core/custom-fields.js';
 import {duration, fill, localTime, make, tagList} from '../core/elements.js';
 import {linkTo} from '../core/place.js';
@@ -26,13 +26,32 @@ function inheritedSettings(network, ancestors) {
   return [...settings];
 }
 
+const isDhcpKey = (/** @type {string} */ key) => key.startsWith('dhcp.');
+
+/**
+ * Returns the DHCP keys that apply to a network. The server knows them only for the present.
+ * @param {Api.Network[]} networks the network, followed by its ancestors
+ * @returns {Promise<Api.DhcpOption[]>}
+ */
+async function readDhcpOptions(networks) {
+  const hasKeys = networks.some(({metadata}) => Object.keys(metadata ?? {}).some(isDhcpKey));
+  return hasKeys && !isPast() ? (await read(`networks/${networks[0].id}/dhcp-options`)).data : [];
+}
+
+/** @param {Api.Network} network @param {Api.DhcpOption[]} options */
+const dhcpCard = ({id}, options) => card('DHCP options', [], pairs(options.map((one) => [one.key,
+  make('div', {}, one.network_id === id ? one.value : `${one.value} (from ${one.network})`,
+      one.name && make('p', {class: 'quiet small'}, one.name),
+      one.problem && make('p', {class: 'warn small'}, `This key is ignored: ${one.problem}.`))])));
+
 /**
  * @param {Element} element
  * @param {Api.Network} network
  * @param {Api.Network[]} ancestors the enclosing networks, the largest first
  * @param {Api.Vlan} [vlan]
  */
-export function showDetails(element, network, ancestors, vlan) {
+export async function showDetails(element, network, ancestors, vlan) {
+  const options = await readDhcpOptions([network, ...ancestors]);
   const {stats, threshold_percent: threshold, quarantine_seconds: quarantine} = network;
   const prefix = prefixOfNetwork(network);
   const mono = (/** @type {string | false | null | undefined} */ text) =>
@@ -46,7 +65,8 @@ export function showDetails(element, network, ancestors, vlan) {
   const isShownElsewhere = (/** @type {string} */ key) => customField('network', key) ||
     key === 'vlan' || (Boolean(vlan?.name) && /^vlan[ _-]?name$/i.test(key));
   const others = Object.entries(metadata).filter(([key]) => !isShownElsewhere(key))
-      .concat(inheritedSettings(network, ancestors));
+      .concat(inheritedSettings(network, ancestors))
+      .filter(([key]) => options.length === 0 || !isDhcpKey(key));
   const hasUnknownPool = stats?.capacity?.supplies.some(({used}) => used === null);
   if (!element.firstChild)
     fill(element, make('div', {class: 'attributes'}), make('div', {class: 'growth'}));
@@ -70,6 +90,7 @@ export function showDetails(element, network, ancestors, vlan) {
         ['Tags', network.tags.length > 0 && tagList(network.tags)],
         ['Comments', text(network.comments)], ['Created', localTime(network.created_at)],
         ['ID', mono(network.id)]])),
+      options.length > 0 && dhcpCard(network, options),
       others.length > 0 && card('Metadata', [],
           pairs(others.map(([key, value]) => [labelOf(key), withLinks(value)]))));
   return showUsage(growth, network);

@@ -167,7 +167,8 @@ async function findByPrefix(text, max, options) {
 /** Whether a result belongs to the VRF in view. A VLAN belongs to every VRF. */
 const isHere = (/** @type {{vrf?: string}} */ {vrf}) => !vrf || [vrf, ''].includes(listedVrf());
 
-const keyOf = (/** @type {Result} */ one) => one.id || `${one.ip} ${one.vrf}`;
+const keyOf = (/** @type {Result} */ one) =>
+  one.id || `${one.ip} ${one.vrf}${one.type === 'client' ? ` ${one.match}` : ''}`;
 
 /**
  * Like findByPrefix(). The matches in the current VRF come first, even if the other VRFs alone have
@@ -182,6 +183,33 @@ async function findRanked(text, max, options) {
   const rank = (/** @type {Result} */ one) => 2 * Number(one.isMention) + Number(!isHere(one));
   return {...found, objects: objects.sort((a, b) => rank(a) - rank(b)).filter(
       ({isExact}, i) => isExact || i < Math.max(max, found.objects.length))};
+}
+
+/** Whether the text can be a MAC address, a DUID or a part of a hostname. */
+const mayNameClient = (/** @type {string} */ text) =>
+  !isPast() && /^\w[\w.:-]{0,382}$/.test(text) && !addressIn(text);
+
+/**
+ * Like findRanked(), but it adds the DHCP clients. That reads them all, so it is no part of the
+ * suggestions. A present client is left out if its observation is a result.
+ * @param {string} text
+ * @param {() => boolean} goesOn
+ */
+async function findWithClients(text, goesOn) {
+  const [found, response] = await Promise.all([findRanked(text, resultsMax, {goesOn}),
+    mayNameClient(text) ? read('observations/clients', {q: text, limit: resultsMax}) : null]);
+  /** @type {Api.FoundClients} */
+  const {clients, clients_note: note, more_clients: hasMore} = response?.data ?? {clients: []};
+  const observed = new Set(found.objects.filter((one) => one.observation).map(keyOf));
+  const minute = (/** @type {string} */ time) => localTime(time).slice(0, 16);
+  /** @type {Result[]} */
+  const stays = clients.filter(({ip, vrf, until}) => until || !observed.has(`${ip} ${vrf}`))
+      .map(({ip, vrf, hostname, mac, duid, from, until}) => ({id: '', type: 'client',
+        isMention: false, ip, vrf, tags: [], text: ip, title: hostname ?? '',
+        match: `${mac ?? duid} from ${minute(from)}, ${
+          until ? `left by ${minute(until)}` : 'seen today'}`}));
+  return {...found, objects: [...found.objects, ...stays], note,
+    isComplete: found.isComplete && !hasMore};
 }
 
 /** Whether the result is a host at the address that was searched for. */
@@ -341,8 +369,11 @@ export class Search {
         .map(labelPage));
     if (isComplete && found.length === objects.length && objects.every((one) => one.observation))
       found.push(...await traces(text, signal));
-    if (isComplete && objects.length <= 1) return [found, []];
-    return [found, [{text: 'Show all results', open: () => go({view: 'search', cidr: '', q: text}),
+    const showAll = () => go({view: 'search', cidr: '', q: text});
+    if (isComplete && objects.length <= 1)
+      return [found, objects[0]?.observation && mayNameClient(text) ?
+        [{text: 'Search former DHCP clients', more: '', open: showAll}] : []];
+    return [found, [{text: 'Show all results', open: showAll,
       more: isComplete ? String(objects.length) :
         objects.length < suggestionsMax ? `for ${text}` : `more than ${objects.length}`}]];
   }
@@ -394,7 +425,9 @@ export class Search {
     make('span', {class: 'quiet'}, one.more),
       namesVrfs && one.vrf && make('span', {class: 'tag'}, `VRF ${one.vrf}`));
     fill(this.list, ...this.found.map(option), this.found.length === 0 &&
-      make('div', {class: 'quiet', role: 'option', id: 'found-0'}, this.warning ?? 'No results'),
+      make('div', {class: 'quiet', role: 'option', id: 'found-0',
+        onmousedown: () => this.open(0)}, this.warning ?? (mayNameClient(this.input.value.trim()) ?
+        'No results. Press Enter to search former DHCP clients.' : 'No results')),
     isPast() && make('div', {class: 'quiet', role: 'option', 'aria-disabled': 'true'},
         'The search shows current data.'));
     this.list.hidden = false;
@@ -411,7 +444,9 @@ export class Search {
 
   /** @param {number} at */
   open(at) {
-    const one = this.found[at];
+    const q = this.input.value.trim();
+    const one = this.found[at] ??
+      (mayNameClient(q) && {open: () => go({view: 'search', cidr: '', q})});
     if (!one) return;
     this.input.value = '';
     this.close();
@@ -437,7 +472,7 @@ export class Search {
 /** @type {Table | undefined} */
 let table;
 let wanted = '';
-/** @type {ReturnType<typeof findAll>} */
+/** @type {ReturnType<typeof findWithClients>} */
 let finding;
 
 /** Only networks with results are followed, because repeating a search can take many requests. */
@@ -477,14 +512,15 @@ export async function show(element, {place: {q: text}, actions}) {
   wanted = text;
   const status = /** @type {Element} */ (element.querySelector('.searched'));
   const {options} = table;
-  finding = findRanked(text, resultsMax, {goesOn: () => status.isConnected}).then((found) => {
+  finding = findWithClients(text, () => status.isConnected).then((found) => {
     // On a phone, the VRF column takes space from the name, so it is shown only if it is needed.
     const isMixed = found.objects.some(({vrf}) => vrf && vrf !== actions.vrf());
     options.columns = options.columns.map((one) =>
       (one.key === 'vrf' ? {...one, phone: isMixed ? 'end' : undefined} : one));
     return found;
   });
-  const [{objects: shown, isComplete}] = await Promise.all([finding, table.refresh()]);
+  const [{objects: shown, isComplete, note}] = await Promise.all([finding, table.refresh()]);
   fill(status, isComplete ? 'The search covers all VRFs.' :
-    `Only the first ${shown.length.toLocaleString('en')} are shown. Search for more words.`);
+    `Only the first ${shown.length.toLocaleString('en')} are shown. Search for more words.`,
+  note && ` ${note}`);
 }

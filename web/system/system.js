@@ -46,6 +46,7 @@ function backupsCard(canBackUp) {
       save('Export hosts file', 'hosts', 'hosts', {at})),
       item('DHCP configuration', `It contains each network${ofVrf} that has the tag "dhcp".`,
           save('Export for Kea', 'kea', 'ipam-kea.json'),
+          save('Export for Kea, IPv6', 'kea6', 'ipam-kea6.json'),
           save('Export for dnsmasq', 'dnsmasq', 'dnsmasq.hosts'),
           save('Export for dhcpd', 'dhcpd', 'ipam.conf')));
 }
