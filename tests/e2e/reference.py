@@ -201,7 +201,8 @@ EXAMPLE_IDS = {'/networks/': 'net-1', '/allocations/': 'alloc-1', '/vrfs/': 'red
 EXAMPLE_TEXTS = {'text/plain': '10.9.0.0/16', 'text/csv': 'cidr,description'}
 # Where a request says something only with a parameter that is not required by itself.
 EXAMPLE_QUERIES = {'/import': 'format=prefixes', '/search': 'q=192.168.1.1',
-                   'delete /observations': 'within=192.168.1.0/24', '/people/tokens': 'user=alice'}
+                   'delete /observations': 'within=192.168.1.0/24', '/people/tokens': 'user=alice',
+                   '/observations/clients': 'q=laptop-17'}
 
 
 def curl(method, path, operation):

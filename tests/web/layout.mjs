@@ -120,7 +120,7 @@ await flow('the buttons of the panel and the planner stay in a low window', asyn
   await checkInWindow(button(panel, 'Allocate this address'));
   await untilEqual(() => panel.locator('.first').allTextContents(), ['Adopt this host']);
   await button(panel, 'Allocate this address').click();
-  await untilEqual(() => dialog(page).getByLabel('MAC address').inputValue(), '02:00:00:00:00:02');
+  await untilEqual(() => dialog(page).getByLabel('MAC address').inputValue(), 'b8:27:eb:00:00:02');
   await button(dialog(page), 'Cancel').click();
   const long = page.locator('.row.gap', {hasText: '10.10.20.110–149'}).locator('.text');
   const column = page.getByRole('columnheader', {name: 'Hostname'});

@@ -72,12 +72,12 @@ TEST_CASE("each guard stops a change of DHCPv6") {
 }
 
 TEST_CASE("a DHCPv6 host leaves by its DUID before another one takes its address") {
-  const auto commands = commands_between(list(1, hosts(2)), list(1, hosts(1, 1))).value();
+  const auto commands = *commands_between(list(1, hosts(2)), list(1, hosts(1, 1)));
   REQUIRE(commands.size() == 2);
   CHECK(commands[0].name == "reservation-del");
   CHECK(commands[0].arguments.at("identifier-type") == "duid");
   CHECK(commands[1].name == "reservation-update");
-  CHECK(commands_between({}, list(1, hosts(0))).value().front().name == "subnet6-add");
+  CHECK(commands_between({}, list(1, hosts(0)))->front().name == "subnet6-add");
 }
 
 TEST_CASE("a subnet gets the interface that is attached to it, and keeps it without its address") {

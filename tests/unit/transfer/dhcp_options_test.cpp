@@ -9,7 +9,7 @@ namespace {
 
 // Returns Kea's data, with 0x before bytes, or "!" for a refusal.
 std::string served_option(std::uint16_t code, std::string_view text) {
-  const transfer::dhcp::OptionSubnet subnet{ipam::parse_prefix("10.8.0.0/24").value(),
+  const transfer::dhcp::OptionSubnet subnet{*ipam::parse_prefix("10.8.0.0/24"),
                                             ipam::parse_address("10.8.0.1")};
   const auto value = transfer::dhcp::parse_option(ipam::Family::ipv4, code, text, &subnet);
   return value ? (value->is_csv ? "" : "0x") + value->data : "!";
