@@ -36,7 +36,7 @@ struct ClientTable {
 
 }  // namespace
 
-TEST_CASE("the limit of rows removes the oldest clients, and tells from when the rest is whole") {
+TEST_CASE("the limit of rows removes the oldest clients, and records the time of that cut") {
   ClientTable table(3);
   for (int number = 1; number <= 3; ++number) table.add(number);
   CHECK(table.all().complete_from == 0);
